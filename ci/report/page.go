@@ -12,13 +12,18 @@ import (
 )
 
 // Page writes a rule's page for a terminal: the Markdown that it is made of,
-// with headings and code set apart by colour.
+// with headings and code set apart by colour. With Brief and without Verbose, a long
+// page ends after the example of the fix.
 func Page(w io.Writer, rule evctl.Rule, style Style) error {
 	var b strings.Builder
 	ink := newInk(w, style)
 	fence, isReport := false, false
 	width := wrap.Width(w)
-	lines := strings.Split(strings.TrimSuffix(rulepage.Render(rule), "\n"), "\n")
+	render := rulepage.Render
+	if style.Brief && !style.Verbose {
+		render = rulepage.Answer
+	}
+	lines := strings.Split(strings.TrimSuffix(render(rule), "\n"), "\n")
 	for i := 0; i < len(lines); i++ {
 		line := lines[i]
 		switch {

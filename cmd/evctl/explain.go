@@ -21,6 +21,7 @@ func newExplain(a *app) *cobra.Command {
 		Short:   "Explain a rule or a finding, and how to fix it",
 		Example: `  evctl explain                      # list all rules
   evctl explain compat/probable-rename
+  evctl explain -v lint/dual-write   # the whole page of a rule
   evctl explain 7c1f0a9be2d4         # a finding, by its fingerprint
   evctl explain --plan order.paid    # which parts use the fast validator`,
 		Args:              takes(0, 1),
@@ -38,7 +39,7 @@ func newExplain(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return report.Page(a.stdout, rule, a.style())
+			return explain.WriteRule(a.stdout, rule, a.style())
 		},
 	}
 	c.Flags().StringVar(&plan, "plan", "", "list the parts of the schemas of `SUBJECT` (or subject@version) that need the slower fallback validator")

@@ -9,5 +9,5 @@ var EnumDefaultChanged = evctl.Rule{
 	Doc: `The default of an enum changed.
 
 Readers use the default in place of symbols that they do not know, so old and new
-readers can get different values from the same event.`,
+readers can get different values from the same event. Keep the default as published.`,
 }

@@ -10,5 +10,6 @@ var EnumOpennessChanged = evctl.Rule{
 
 A reader with an open enum (proto3) keeps an unknown number. A reader with a closed
 enum (proto2, or features.enum_type = CLOSED) treats the field as absent. Once the
-enum gains a value, the two readers see different data in the same event.`,
+enum gains a value, the two readers see different data in the same event.
+Keep the enum open or closed, as it was published.`,
 }

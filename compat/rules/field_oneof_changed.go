@@ -13,5 +13,6 @@ sets two. A direction breaks if its writer can set two fields that its reader ha
 one oneof: moving fields into a oneof breaks BACKWARD, and moving them out breaks
 FORWARD. A single field that moves into a new oneof changes only generated code, and
 whether a zero can be distinguished from an unset field. A oneof may gain new
-fields.`,
+fields.
+Keep each published field where it is, and add new fields instead.`,
 }

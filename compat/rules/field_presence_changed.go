@@ -11,5 +11,6 @@ var FieldPresenceChanged = evctl.Rule{
 With ` + "`optional`" + ` (or features.field_presence = EXPLICIT), a zero is written. A reader
 without explicit presence cannot distinguish that zero from an absent field. This is
 harmless if consumers treat both alike, and gives wrong results if absence means "do
-not change".`,
+not change".
+Keep the presence as published if a consumer depends on the difference.`,
 }

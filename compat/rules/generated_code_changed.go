@@ -9,5 +9,5 @@ var GeneratedCodeChanged = evctl.Rule{
 	Doc: `A type, service or method that appears in generated code was removed or renamed.
 
 Events do not carry the name, so readers are not affected. Programs compiled against
-the new schema may fail to build. This is an error at level ` + "`source`" + `.`,
+the new schema may fail to build. Keep the name, or update those programs. This is an error at level ` + "`source`" + `.`,
 }

@@ -10,5 +10,6 @@ var LogicalTypeChanged = evctl.Rule{
 
 The bytes can still be read, but programs that use logical types get another kind of
 value, such as a number instead of a date. Whether that breaks them depends on the
-code that was generated from the schema.`,
+code that was generated from the schema.
+Keep the logical type, or add a new field with the new one.`,
 }

@@ -10,5 +10,6 @@ var MessageOrderChanged = evctl.Rule{
 
 In the schema registry wire format, an event identifies its message by an index into
 the writer's schema. Consumers that look up the schema id are not affected. A
-consumer with a hard-coded index decodes the wrong message.`,
+consumer with a hard-coded index decodes the wrong message.
+Keep the order, and add new messages at the end of the file.`,
 }

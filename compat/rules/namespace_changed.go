@@ -10,5 +10,6 @@ var NamespaceChanged = evctl.Rule{
 
 Avro 1.12 resolves types by their unqualified names, so readers of both versions keep
 working. Some implementations compare full names, at least within unions, and refuse
-the data. An alias with the old full name lets all new readers read old events.`,
+the data. An alias with the old full name lets all new readers read old events.
+Keep the namespace, or add such an alias.`,
 }

@@ -9,7 +9,6 @@ var PropertyAdded = evctl.Rule{
 	Doc: `The new schema declares a property that published readers with a closed schema reject.
 
 Under the strict policy, a reader with ` + "`additionalProperties: false`" + ` fails on the
-first event that has the new property. First merge a switch to
-the lenient policy, under which readers
+first event that has the new property. Merge a switch to the lenient policy first, under which readers
 drop unknown properties, or publish under a new subject.`,
 }

@@ -14,6 +14,7 @@ var Exc001 = evctl.Rule{
 	Doc: `A contract relies on a waiver that is not filed or not validly approved.
 
 Every deviation from the standard needs a recorded owner, a reason, an independent approver and an expiry date.
+Correct the id, or file the missing exception.
 
 ` + "`waivers`" + ` must list ids from the exceptions file; ` + "`evctl exceptions add`" + ` creates an entry. If an entry exists but has a
 problem, the ` + "`exception/`" + ` rules report it and this rule refers to their finding.

@@ -11,6 +11,8 @@ var rec004 = evctl.Rule{
 	Aliases:  []string{"REC-004", "KEY-007", "REC-012", "REC-014", "REC-015"},
 	Doc: `A repeated request had a second effect, or got a different response.
 
+A client that gets no response retries. The retry must not charge again, and must tell the client the first result.
+
 Store the status, headers and body bytes in the transaction of the effect. Send them again unchanged, preferably with
 ` + "`Idempotent-Replayed: true`" + `. A refusal that would recur, such as a declined card, is stored too. Refuse a request without a key
 with 400, because its retry cannot be recognised.

@@ -21,11 +21,11 @@ var CommitBeforeEffect = evctl.Rule{
 If the process stops in between, or processing fails, the broker does not redeliver the message and it is silently lost.
 Some clients commit automatically when they return a message; kafka-go's ` + "`ReadMessage`" + ` does so in a consumer group.
 
-The rule also applies when the work is passed to a goroutine or a channel and the consumer does not wait for it to finish.
-A broadcast over Redis Pub/Sub that follows the work and the acknowledgement is not reported.
-
 Process the message first and acknowledge it afterwards, so that a failure causes a redelivery. Make the processing
-idempotent.`,
+idempotent.
+
+The rule also applies when the work is passed to a goroutine or a channel and the consumer does not wait for it to finish.
+A broadcast over Redis Pub/Sub that follows the work and the acknowledgement is not reported.`,
 }
 
 func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Confidence)) {

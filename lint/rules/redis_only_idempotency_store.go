@@ -21,13 +21,13 @@ A cache evicts and expires entries, and loses recent writes in a failover. It al
 database. A crash between the two writes leaves a key without its work, or work without its key, so a retry either does
 nothing or repeats everything.
 
-The same holds for a consumer whose only deduplication is ` + "`SETNX`" + `: after a crash, the redelivered message is skipped, and
-after the key expires, a replay repeats the work. A key that is deleted after the work is a lock, and is not reported.
-
 Store the key in a database table with a unique constraint, and insert it in the transaction that does the work. A cache
 in front of that table is fine.
 For Go and PostgreSQL, [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md)
-does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) for messages.`,
+does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) for messages.
+
+The rule also reports a consumer whose only deduplication is ` + "`SETNX`" + `: after a crash, the redelivered message is skipped, and
+after the key expires, a replay repeats the work. A key that is deleted after the work is a lock, and is not reported.`,
 }
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {

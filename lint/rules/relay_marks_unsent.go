@@ -15,14 +15,14 @@ var RelayMarksUnsent = evctl.Rule{
 This happens when the row is marked before the publish, when a publish error is only logged, or when the publish runs in
 a goroutine that the relay does not wait for. If the publish fails, the event is never sent again and is lost.
 
+Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
+harmless to consumers that deduplicate by event id.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) works this way.
+
 A mark is a delete, or a write that takes the row out of the relay's query: a constant or a parameter in a state
 column, a time in a column that the query tests, or a saved row in which such a field was set. Claims, attempt counters
 and the cleanup of old rows are not marks. If the failure path writes the row first, a conditional mark may no longer
-match it, so the finding has low confidence.
-
-Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
-harmless to consumers that deduplicate by event id.
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) works this way.`,
+match it, so the finding has low confidence.`,
 }
 
 func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Confidence)) {

@@ -20,14 +20,14 @@ Each of these calls gets one of three answers: safe, with a reason that ` + "`-v
 another rule; or undecided. The message says what could not be followed. An error that is below
 ` + "`lint.min-confidence`" + ` is undecided too.
 
-The finding is a warning for the change that brings it, and later changes inherit it. The hook warns only the commit that brings it. A run over the whole
-repository reports the old ones as notes. Lint shows no tick while a call is undecided.
-
 Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).
 Put ` + "`//evctl:publish`, `//evctl:outbox` or `//evctl:store`" + ` into the doc comment of your own function, or list a library's function under ` + "`lint.sinks`" + `.
 Add a directive without other edits to its file: the change then inherits what the directive shows in old code.
 As with any inherited finding, ` + "`evctl check --all`" + ` counts it until it is fixed.
 If a review shows that the code is correct, file an exception.
+
+The finding is a warning for the change that brings it, and later changes inherit it. The hook warns only the commit that brings it. A run over the whole
+repository reports the old ones as notes. Lint shows no tick while a call is undecided.
 
 The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.
 A proof of transactions is also undecided if the [budget of steps](https://github.com/evctl/evctl/blob/main/docs/reference/lint.md#the-budget-of-proofs) runs out.

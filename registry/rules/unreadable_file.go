@@ -9,5 +9,5 @@ var UnreadableFile = evctl.Rule{
 	Doc: `A schema file cannot be read.
 
 The file is over the size limit, is a symbolic link, or is missing from this clone.
-A version that was not read cannot pass.`,
+A version that was not read cannot pass. Split the file, replace the link with the file, or fetch the missing history.`,
 }

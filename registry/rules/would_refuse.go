@@ -11,6 +11,7 @@ var WouldRefuse = evctl.Rule{
 Registering the version would fail after the merge. A registry usually checks as the
 strict policy does, and refuses some compatible changes. The finding quotes its reason
 and, where there is one, shows an event that breaks a reader that rejects unknown fields.
+Change the schema until the registry accepts it, or ask the registry's owner to change the subject's compatibility mode.
 
 Some versions fit no registry: files that refer to each other, references and JSON Schema
 drafts after 7 in AWS Glue, and a reference to a version that the registry has passed over. A version that follows or refers

@@ -10,5 +10,6 @@ var BatchCase = evctl.Rule{
 
 Each line must be one JSON object with ` + "`format`" + `, the new schema's text in ` + "`new`" + `, and
 either one old schema in ` + "`old`" + ` or several in ` + "`history`" + `. The batch reports an invalid
-line in place of its answer, and continues with the next line.`,
+line in place of its answer, and continues with the next line.
+Correct the line, and run its case again.`,
 }

@@ -8,5 +8,6 @@ var InvalidSchema = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The text is not a valid schema, so no reader or writer can use it.
 
+An invalid schema cannot be compared, and validates no event. Correct the schema at the reported position.
 The finding says what was found and what the schema language expects there.`,
 }

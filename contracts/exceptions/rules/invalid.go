@@ -9,6 +9,7 @@ var Invalid = evctl.Rule{
 	Doc: `An exception or an accepted break is incomplete or inconsistent.
 
 The entry waives nothing until it is fixed.
+Add or correct the key that the message names.
 
 An exception needs:
 

@@ -76,13 +76,20 @@ func recorded(cfg *config.Config, fingerprint string) string {
 // WriteFinding writes a finding with all details, followed by the page of its
 // rule if rules has it.
 func WriteFinding(w io.Writer, f evctl.Finding, rules []evctl.Rule, style report.Style) error {
-	style.Details, style.Verbose, style.Quiet, style.Exceptions = true, true, true, true
+	full := style
+	full.Details, full.Verbose, full.Quiet, full.Exceptions = true, true, true, true
 	r := report.New("", report.Against{Kind: "none"}, nil, []evctl.Finding{f})
-	if err := report.Text(w, &r, style); err != nil {
+	if err := report.Text(w, &r, full); err != nil {
 		return err
 	}
 	if i := slices.IndexFunc(rules, func(rule evctl.Rule) bool { return rule.ID == f.Rule }); i >= 0 {
-		return report.Page(w, rules[i], style)
+		return WriteRule(w, rules[i], style)
 	}
 	return nil
+}
+
+// WriteRule writes what is wrong, why, and the fix. With Verbose, it writes the rule's whole page.
+func WriteRule(w io.Writer, rule evctl.Rule, style report.Style) error {
+	style.Brief = true
+	return report.Page(w, rule, style)
 }
