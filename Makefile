@@ -43,8 +43,8 @@ docs: ## rule lists, rule pages, the reference of commands, evctl.yaml and contr
 install: ## put evctl into $(go env GOPATH)/bin
 	go install -ldflags '-s -w' ./cmd/evctl
 
-demo: build ## three pull requests: one passes, one is stopped, one accepts a break
-	@sh examples/demo.sh bin/evctl
+demo: build ## the four uses: a pull request, the hook, a producer and the dashboard
+	@sh examples/demo.sh bin/evctl bin/dashboard.html
 
 demo-live: ## the example services on PostgreSQL and Kafka, with a handler and the relays killed at the worst moments
 	@go -C tests run ./services/live/cmd/live demo $(ARGS)

@@ -1,17 +1,22 @@
 #!/bin/sh
-# Plays three pull requests against the service in contracts/testdata/orders, in a temporary
-# repository: one passes, one is stopped, and one accepts a break. Needs git and Go, and no
-# network.
+# Plays the four uses of evctl in a temporary repository. Needs git and Go.
 #
-#   examples/demo.sh EVCTL      EVCTL is the binary to run
+#   examples/demo.sh EVCTL PAGE      EVCTL is the binary to run; the dashboard is written to PAGE
 #
-# Exits 0 when all end as they should.
+# Exits 0 when every command ends as it should.
 set -eu
 
-evctl=$(cd "$(dirname "$1")" && pwd)/$(basename "$1")
-here=$(cd "$(dirname "$0")" && pwd)
-repo=$(mktemp -d)
-trap 'rm -rf "$repo"' EXIT INT TERM
+absolute() { echo "$(cd "$(dirname "$1")" && pwd)/$(basename "$1")"; }
+evctl=$(absolute "${1:?name the evctl binary}")
+page=$(absolute "${2:?name the file for the dashboard}")
+examples=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT INT TERM
+
+mkdir "$work/bin"
+ln -s "$evctl" "$work/bin/evctl" # the hook looks on the PATH
+PATH=$work/bin:$PATH
+go -C "$examples" build -buildvcs=false -ldflags '-s -w' -o "$work/bin/producer" ./testdata/producer
 
 # The caller's git and CI environment must not reach the demo.
 for name in $(env | sed -nE 's/^((GIT|CI_)[A-Z0-9_]*)=.*/\1/p'); do unset "$name"; done
@@ -19,62 +24,73 @@ export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null
 export GIT_AUTHOR_NAME=demo GIT_AUTHOR_EMAIL=demo@example.com
 export GIT_COMMITTER_NAME=demo GIT_COMMITTER_EMAIL=demo@example.com
 
-say() { printf '\n\033[1m%s\033[0m\n' "$*"; }
-[ -t 1 ] && [ -z "${NO_COLOR:-}" ] || say() { printf '\n%s\n' "$*"; }
+title() { printf '\n\033[1m%s\033[0m\n\n' "$*"; }
+[ -t 1 ] && [ -z "${NO_COLOR:-}" ] || title() { printf '\n%s\n\n' "$*"; }
 
-run() { # WANTED-EXIT-CODE ARGUMENTS, as one would type them
+run() { # WANTED-EXIT-CODE COMMAND, as one would type it
 	code=0
-	echo "\$ evctl $2"
-	eval "\"\$evctl\" $2" 2>&1 || code=$?
+	echo "\$ $2"
+	eval "$2" 2>&1 || code=$?
 	if [ "$code" -ne "$1" ]; then
-		echo "demo: evctl $2 exited $code, want $1" >&2
+		echo "demo: $2 exited $code, want $1" >&2
 		exit 1
 	fi
-	echo "exit $code"
 }
 
-pull_request() { # NAME WANTED-EXIT-CODE TITLE
-	git checkout -q -b "$1" main
-	git apply --index "$here/pull-requests/$1.patch"
-	git commit -q -m "$3"
-	say "Pull request: $3"
-	git --no-pager diff --shortstat main
-	run "$2" 'check -v'
-}
+commit() { git add -A && git commit -q -m "$1"; }
 
-# The service without its exception and adoption date: the demo must not depend
-# on today's date.
-cd "$repo"
+# The shop publishes order.paid, and billing reads its total.
+cp -R "$examples/testdata/shop" "$work/shop"
+cd "$work/shop"
 git init -q -b main
-cp -R "$here/../contracts/testdata/orders/." .
-rm evctl.exceptions.yaml
-grep -v 'waivers:' "$here/../contracts/testdata/orders/contract.yaml" >contract.yaml
-cat >evctl.yaml <<'YAML'
-version: 1
-registry: {name: events, dir: schemas}
-envelope: {version: 2, events: ["events/*.ndjson"]}
-contracts: [contract.yaml]
-org: {topics: platform/topics.yaml}
-rules: {lint/missing-idempotency-key: error}
-YAML
-git add -A
-git commit -q -m "Add the orders service"
+git remote add origin https://github.com/example/shop # never contacted; init writes the jobs for this host
+commit "Start the shop"
+evctl init >"$work/log" 2>&1 || { cat "$work/log" >&2 && exit 1; }
+git remote remove origin
+sed 's/# approvers:/approvers:/' evctl.yaml >"$work/evctl.yaml"
+mv "$work/evctl.yaml" .
+commit "Add evctl"
 
-pull_request passes 0 "Add a gift note, and publish order.paid through the outbox"
-pull_request stopped 1 "Allow fractions, charge and publish directly, retry in the mesh"
+title "1. A pull request is stopped, and then passes"
+git checkout -q -b currency
+echo '# The branch turns the total into text, such as "45.99 EUR".'
+git show main:order.paid.json | sed 's/"integer"/"string"/' >order.paid.json
+run 1 'evctl check --quiet'
+echo
+echo '# The fix keeps the total, and adds an optional currency.'
+git show main:order.paid.json | sed 's/"total": {/"currency": {"type": "string"}, &/' >order.paid.json
+run 0 'evctl check'
+commit "Add the currency"
+git checkout -q main
+git merge -q currency
 
-say "Pull request: State that an order id has 36 characters. No reader is harmed, so accept the break"
-git checkout -q -b accepted main
-sed 's/"maxLength": 64/"maxLength": 36/' schemas/events/order.paid/1.json >schemas/events/order.paid/2.json
-run 0 'accept --reason "order ids were always UUIDs"'
-run 0 'check -q'
+title "2. The hook stops a dual write"
+git checkout -q -b pay
+cp "$examples/testdata/pay.go" .
+git add pay.go
+sed -n '/^func Pay/,$p' pay.go
+echo
+run 1 'git commit -m "Publish order.paid"'
 
-say "A break that hits a declared consumer needs a new event type instead"
-rm schemas/events/payment.settled/1.json
-run 1 'accept --reason "the event is replaced"'
+title "3. A producer's record is refused"
+echo '# The producer is a Go program that checks each record against the bundle.'
+run 0 'evctl bundle -o contracts.zip'
+run 0 "producer '{\"order_id\": \"o_1\", \"total\": 4599}'"
+run 1 "producer '{\"order_id\": \"o_2\", \"total\": \"45.99 EUR\"}'"
+rm contracts.zip
 
-say "In your own repository:"
-cat <<'TEXT'
-  evctl init        # writes evctl.yaml, a git hook and a CI workflow
-  evctl check       # the verdict that the pull request will get
-TEXT
+title "4. An exception appears on the dashboard"
+echo '# The outbox needs time, so the team requests an exception for the dual write.'
+finding=$(evctl check | sed -n 's/.*evctl exceptions add \([0-9a-f]*\).*/\1/p')
+run 0 "evctl exceptions add $finding --owner @orders --reason 'the outbox comes next quarter'"
+exception=$(grep -o 'EX-[0-9-]*' evctl.exceptions.yaml)
+git checkout -q main
+run 0 "evctl exceptions decide $exception --approve --approver @platform"
+git add evctl.exceptions.yaml
+git commit -q --no-verify -m "Approve $exception" evctl.exceptions.yaml
+echo
+echo '# The approval is merged, so the hook lets the commit pass.'
+run 0 'git commit -q -m "Publish order.paid"'
+run 0 'evctl report -o dashboard.html'
+mv dashboard.html "$page"
+printf '\nOpen the dashboard:\n%s\n' "$page"

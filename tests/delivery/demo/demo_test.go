@@ -1,53 +1,73 @@
-// Package demo plays the pull requests of examples/ the way make demo does, so
-// that neither the examples nor the README's first command can rot.
+// Package demo runs make demo's script, and compares the README's outputs with the demo's.
 package demo
 
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl/tests/support/evctltest"
 )
 
-func TestDemoPassesStopsAndAccepts(t *testing.T) {
-	demo := exec.Command("sh", "../../../examples/demo.sh", evctltest.Path(t))
+func TestDemo(t *testing.T) {
+	page := filepath.Join(t.TempDir(), "dashboard.html")
+	demo := exec.Command("sh", "../../../examples/demo.sh", evctltest.Path(t), page)
 	// No module can be downloaded, and the variables of a CI job must not matter.
-	demo.Env = append(os.Environ(), "GOPROXY=off", "GOMODCACHE="+t.TempDir(), "GITHUB_BASE_REF=elsewhere", "CI_DEFAULT_BRANCH=elsewhere")
-	out, err := demo.CombinedOutput()
+	demo.Env = append(os.Environ(), "GOPROXY=off", "GITHUB_BASE_REF=elsewhere", "CI_DEFAULT_BRANCH=elsewhere")
+	printed, err := demo.CombinedOutput()
+	out := string(printed)
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	passes, stopped, ok := strings.Cut(string(out), "\nexit 0\n")
-	stopped, accepted, stops := strings.Cut(stopped, "\nexit 1\n")
-	if !ok || !stops {
-		t.Fatalf("want exit 0, then exit 1:\n%s", out)
-	}
-	if got := rules(passes); got != nil {
-		t.Errorf("the first pull request has the findings %v", got)
-	}
-	// The second pull request publishes bytes from an unknown caller, so its payload is undecided.
-	want := []string{"compat/type-widened", "envelope/occurred-at-utc", "lint/dual-write", "lint/missing-idempotency-key", "lint/undecided", "rfc/rty-001"}
-	if got := rules(stopped); !slices.Equal(got, want) {
-		t.Errorf("got the findings %v, want %v\n%s", got, want, out)
-	}
-	if _, checked, _ := strings.Cut(accepted, "$ evctl check"); !strings.Contains(checked, "order ids were always UUIDs") || !strings.Contains(checked, "new event type") {
-		t.Errorf("want the reason of the accepted break, and the advice for the refused one:\n%s", accepted)
-	}
-	const screen = 60
-	if n := strings.Count(string(out), "\n"); n > 2*screen {
-		t.Errorf("the demo has %d lines, more than two screens of %d", n, screen)
-	}
+
+	t.Run("plays the four uses", func(t *testing.T) {
+		wants := []string{
+			`\[compat/field-type-changed\].*\nno findings `,
+			`\$ git commit .*\[lint/dual-write\].*\n1 error `,
+			`\nvalid: .*\nrefused: .*\[envelope/payload-valid\]`,
+			`is approved .*\n` + regexp.QuoteMeta(page) + `\n$`,
+		}
+		uses := regexp.MustCompile(`\n\d\. .*\n\n`).Split(out, -1)[1:]
+		if len(uses) != len(wants) || strings.Contains(out, "warning") {
+			t.Fatalf("want four uses and no warning:\n%s", out)
+		}
+		for i, use := range uses {
+			if !regexp.MustCompile("(?s)"+wants[i]).MatchString(use) || strings.Count(use, "\n") > 20 {
+				t.Errorf("want at most 20 lines that match %s:\n%s", wants[i], use)
+			}
+		}
+		if !strings.Contains(read(t, page), "the outbox comes next quarter") {
+			t.Error("the dashboard lacks the exception")
+		}
+	})
+
+	t.Run("prints what the README shows", func(t *testing.T) {
+		start, _, _ := strings.Cut(read(t, "../../../README.md"), "\n## ")
+		blocks := regexp.MustCompile("(?s)```text\n(.*?)```").FindAllStringSubmatch(start, -1)
+		if len(blocks) != 2 {
+			t.Fatalf("the README starts with %d outputs, want a schema break and a dual write", len(blocks))
+		}
+		for _, block := range blocks {
+			for part := range strings.SplitSeq(block[1], "…") {
+				if !strings.Contains(unwrap(out), unwrap(part)) {
+					t.Errorf("the README has\n%s\nbut the demo prints\n%s", part, out)
+				}
+			}
+		}
+	})
 }
 
-// rules returns the rule ids of the findings in a text report, sorted.
-func rules(text string) (ids []string) {
-	for _, match := range regexp.MustCompile(`(?m) \[([a-z]+/[a-z0-9-]+)\]$`).FindAllStringSubmatch(text, -1) {
-		ids = append(ids, match[1])
+// unwrap undoes the line breaks that depend on a terminal's width.
+func unwrap(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
 	}
-	slices.Sort(ids)
-	return ids
+	return string(text)
 }
