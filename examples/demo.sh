@@ -53,13 +53,11 @@ commit "Add evctl"
 
 title "1. A pull request is stopped, and then passes"
 git checkout -q -b currency
-echo '# The branch turns the total into text, such as "45.99 EUR".'
 git show main:order.paid.json | sed 's/"integer"/"string"/' >order.paid.json
-run 1 'evctl check --quiet'
+run 1 'evctl check  # the branch turns the total into text'
 echo
-echo '# The fix keeps the total, and adds an optional currency.'
 git show main:order.paid.json | sed 's/"total": {/"currency": {"type": "string"}, &/' >order.paid.json
-run 0 'evctl check'
+run 0 'evctl check  # the fix keeps the total, and adds an optional currency'
 commit "Add the currency"
 git checkout -q main
 git merge -q currency

@@ -25,7 +25,7 @@ func TestDemo(t *testing.T) {
 
 	t.Run("plays the four uses", func(t *testing.T) {
 		wants := []string{
-			`\[compat/field-type-changed\].*\nno findings `,
+			`\[compat/field-type-changed\].*\n1 error .*\nno findings `,
 			`\$ git commit .*\[lint/dual-write\].*\n1 error `,
 			`\nvalid: .*\nrefused: .*\[envelope/payload-valid\]`,
 			`is approved .*\n` + regexp.QuoteMeta(page) + `\n$`,
