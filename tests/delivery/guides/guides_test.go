@@ -25,6 +25,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/tools/txtar"
+
 	"github.com/evctl/evctl/tests/support/evctltest"
 )
 
@@ -40,10 +42,16 @@ func TestCommands(t *testing.T) {
 	})
 	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
 	origin := commitWorkTree(t)
+	omitted := map[string]string{}
+	for _, file := range txtar.Parse([]byte(read(t, "tests/delivery/guides/testdata/omitted-output.txtar"))).Files {
+		omitted[file.Name] = string(file.Data)
+	}
 	for _, p := range guides(t) {
 		if !slices.ContainsFunc(p.blocks, func(b block) bool { return b.kind == "console" }) {
 			continue
 		}
+		want := omitted[p.name]
+		delete(omitted, p.name)
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			s := newStage(t, evctl)
@@ -51,7 +59,13 @@ func TestCommands(t *testing.T) {
 				output(t, s.dir, "git", "clone", "-q", origin, ".")
 			}
 			s.play(p)
+			if want != "" && !matches(s.printed, "…\n"+want+"…\n") {
+				t.Errorf("the commands print\n%s\nomitted-output.txtar says\n%s", s.printed, want)
+			}
 		})
+	}
+	for name := range omitted {
+		t.Errorf("omitted-output.txtar names %s, which runs no command", name)
 	}
 }
 

@@ -22,6 +22,7 @@ type stage struct {
 	scratch string // the home directory, and the files of the stage itself
 	env     []string
 	day     time.Time // of commits
+	printed string    // by the commands of console blocks
 }
 
 func firstDay() time.Time { return time.Date(2025, 1, 1, 12, 0, 0, 0, time.UTC) }
@@ -111,6 +112,7 @@ func (s *stage) console(b block) {
 		} else {
 			got = s.run(at, command)
 		}
+		s.printed += got
 		if want != "" && !matches(got, want) {
 			s.Errorf("line %d: %s prints\n%s\nthe guide says\n%s", at, command, got, want)
 		}

@@ -169,9 +169,7 @@ func TestTheExampleClientIsCertified(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, program, _ := strings.Cut(string(page), "```python\n")
-	program, _, _ = strings.Cut(program, "```")
-	cmd := exec.Command(evctltest.Path(t), "probe", "client", "--", "python3", "-c", program)
+	cmd := exec.Command(evctltest.Path(t), "probe", "client", "--", "python3", "../../../examples/client/client.py")
 	cmd.Env = append(os.Environ(), "no_proxy=127.0.0.1")
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
