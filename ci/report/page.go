@@ -20,7 +20,7 @@ func Page(w io.Writer, rule evctl.Rule, style Style) error {
 	fence, isReport := false, false
 	width := wrap.Width(w)
 	render := rulepage.Render
-	if style.Brief && !style.Verbose {
+	if style.isBrief() {
 		render = rulepage.Answer
 	}
 	lines := strings.Split(strings.TrimSuffix(render(rule), "\n"), "\n")
