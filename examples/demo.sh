@@ -49,6 +49,7 @@ evctl init >"$work/log" 2>&1 || { cat "$work/log" >&2 && exit 1; }
 git remote remove origin
 sed 's/# approvers:/approvers:/' evctl.yaml >"$work/evctl.yaml"
 mv "$work/evctl.yaml" .
+echo 'consumers: [billing]' >>evctl.yaml # billing's code is in another repository
 commit "Add evctl"
 
 title "1. A pull request is stopped, and then passes"

@@ -42,6 +42,9 @@ func TestDemo(t *testing.T) {
 		if !strings.Contains(read(t, page), "the outbox comes next quarter") {
 			t.Error("the dashboard lacks the exception")
 		}
+		if strings.Contains(read(t, page), "no evidence yet") {
+			t.Error("the dashboard judges billing, which is only the shop's consumer")
+		}
 	})
 
 	t.Run("prints what the README shows", func(t *testing.T) {
