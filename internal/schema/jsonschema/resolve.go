@@ -89,8 +89,14 @@ func (b *bundle) follow(p *place, pointer string) *place {
 
 // Join resolves a reference against a base. What is no URI stays as written.
 func Join(base, ref string) string {
-	if ref == "" {
+	scheme, rest, _ := strings.Cut(base, "://")
+	switch { // a history has thousands of references, and most need no parser
+	case ref == "":
 		return base
+	case strings.HasPrefix(ref, "https://") || strings.HasPrefix(ref, "http://"):
+		return ref
+	case (scheme == "https" || scheme == "http" || scheme == "evctl") && strings.Contains(rest, "/") && isPlainPath(rest+"/"+ref):
+		return base[:strings.LastIndex(base, "/")+1] + ref
 	}
 	b, err := url.Parse(base)
 	if err != nil {
@@ -105,4 +111,10 @@ func Join(base, ref string) string {
 		return ref
 	}
 	return b.ResolveReference(r).String()
+}
+
+// isPlainPath reports whether a path needs neither escaping nor cleaning.
+func isPlainPath(path string) bool {
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./"
+	return strings.TrimLeft(path, plain) == "" && !strings.Contains(path, "/.") && !strings.Contains(path, "//")
 }

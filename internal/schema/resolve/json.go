@@ -25,12 +25,12 @@ func (c *closure) json() {
 		document *evctl.Schema
 		base     string
 	}
+	if !jsonschema.MayRefer(c.schema.Text) {
+		return
+	}
 	root := (&evctl.Schema{File: c.schema.File}).BaseURI()
 	for queue := []visit{{c.schema, c.base(root)}}; len(queue) > 0; queue = queue[1:] {
 		from := queue[0]
-		if !jsonschema.MayRefer(from.document.Text) {
-			continue
-		}
 		doc, err := parsePublished(from.document)
 		if err != nil {
 			continue // the engines say so
@@ -43,14 +43,14 @@ func (c *closure) json() {
 				}
 				continue
 			}
-			base := target.BaseURI()
-			if u, err := url.Parse(key); err == nil && u.IsAbs() {
-				base = key
-			}
 			if key == root && target.File == c.schema.File { // else a pin has the file's name
 				continue
 			}
-			if document, isNew := c.add(key, target); isNew {
+			if document, isNew := c.add(key, target); isNew && jsonschema.MayRefer(document.Text) {
+				base := target.BaseURI()
+				if u, err := url.Parse(key); err == nil && u.IsAbs() {
+					base = key
+				}
 				queue = append(queue, visit{document, base})
 			}
 		}
@@ -169,6 +169,9 @@ func (c *closure) lacksFolder(file string) bool {
 // bySchemaRef finds registry/subject@version, or subject@version of this
 // registry. It returns nil if the text has another form.
 func (c *closure) bySchemaRef(raw string) (*evctl.Schema, error) {
+	if !strings.Contains(raw, "@") { // saves the wording of an error for each path
+		return nil, nil
+	}
 	ref, err := evctl.ParseSchemaRef(raw)
 	if err != nil || ref.Registry == "" && strings.HasPrefix(raw, ".") {
 		return nil, nil

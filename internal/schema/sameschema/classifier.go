@@ -2,10 +2,10 @@ package sameschema
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -59,7 +59,9 @@ func (c *Classifier) key(s *evctl.Schema) Digest {
 		}
 	}
 	add(s, s.BaseURI())
-	for _, name := range slices.Sorted(maps.Keys(s.Refs)) {
+	names := slices.AppendSeq(make([]string, 0, 16), maps.Keys(s.Refs))
+	slices.Sort(names)
+	for _, name := range names {
 		ref := s.Refs[name]
 		if key, addresses = append(key, ref.File...), append(addresses, name); s.Format != evctl.JSON || !strings.Contains(name, ":") {
 			key, name = fmt.Appendf(key, "%q", name), ref.BaseURI()
@@ -68,7 +70,7 @@ func (c *Classifier) key(s *evctl.Schema) Digest {
 	}
 	clear(c.uses)
 	for i, address := range addresses {
-		key = strconv.AppendInt(append(key, ' '), int64(c.uses[address]), 10)
+		key = binary.AppendUvarint(key, uint64(c.uses[address]))
 		c.uses[address] = i + 1
 	}
 	return sha256.Sum256(key)
@@ -99,10 +101,15 @@ func (c *Classifier) outline(format evctl.Format, address string, text []byte) *
 
 // write also collects the addresses outside schemas, because a reference can make any value a schema.
 func (o *outline) write(name string, n *jsondoc.Node, bases []string, isSchema []bool, isAvro bool) {
-	o.text = jsondoc.AppendString(strconv.AppendBool(append(jsondoc.AppendString(o.text, name), byte(n.Kind)), n.Bool), n.Text)
+	if o.text = append(o.text, byte(n.Kind)); n.Bool {
+		o.text[len(o.text)-1] = 't' // true is a kind of its own
+	}
+	for _, text := range []string{name, n.Text} {
+		o.text = append(binary.AppendUvarint(o.text, uint64(len(text))), text...)
+	}
 	for _, keyword := range []string{"$id", "id", "$ref", "$dynamicRef", "$recursiveRef", "$schema"} {
 		if address, _, _ := strings.Cut(strings.Clone(n.TextOf(keyword)), "#"); address != "" && !o.isUnknown {
-			meanings := []string{address}
+			meanings := append(make([]string, 0, 4), address)
 			for _, base := range bases {
 				meanings = append(meanings, jsonschema.Join(base, address))
 			}

@@ -59,3 +59,15 @@ func TestLastEquals(t *testing.T) {
 		}
 	}
 }
+
+func TestLastEqualsTellsValuesApart(t *testing.T) {
+	var versions []*evctl.Schema
+	for _, value := range []string{`true`, `false`, `null`, `1`, `"1"`, `""`, `{}`, `[]`, `[[], 1]`, `[[1]]`, `{"a": "b"}`, `{"ab": ""}`} {
+		versions = append(versions, &evctl.Schema{Format: evctl.JSON, Text: []byte(`{"const": ` + value + `}`)})
+	}
+	for i, equal := range new(Classifier).LastEquals(versions, evctl.Semantics{}) {
+		if equal != versions[i] {
+			t.Errorf("%s equals %s", versions[i].Text, equal.Text)
+		}
+	}
+}

@@ -205,7 +205,7 @@ func (d *Document) stringStart(end int) int {
 
 // Canonical returns the node as compact JSON with sorted names: two texts with
 // the same canonical form say the same, whatever their spacing and order.
-func (n *Node) Canonical() []byte { return n.append(nil) }
+func (n *Node) Canonical() []byte { return n.append(make([]byte, 0, max(0, n.End-n.Start))) }
 
 func (n *Node) append(b []byte) []byte {
 	switch n.Kind {
@@ -232,7 +232,8 @@ func (n *Node) append(b []byte) []byte {
 	}
 	members, byName := n.Members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) }
 	if !slices.IsSortedFunc(members, byName) {
-		members = slices.SortedFunc(slices.Values(members), byName)
+		members = slices.Clone(members)
+		slices.SortFunc(members, byName)
 	}
 	b = append(b, '{')
 	for i, m := range members {
