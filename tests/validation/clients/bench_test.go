@@ -53,23 +53,11 @@ func TestCostOfBatches(t *testing.T) {
 	program, err := filepath.Abs("testdata/throughput.py")
 	must(t, err)
 	for topic, record := range map[string]string{"plain": payload, "orders": event} {
-		send := func(validation string, n int) float64 {
-			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
-			must(t, err)
-			defer cluster.Close()
-			return cost(t, topic+", "+validation, n, func(n string) {
-				python.Lines(t, "", program, validation, bundle, cluster.ListenAddrs()[0], topic, record, n)
-			})
-		}
-		var batched, single []float64
-		for range 5 {
-			alone := send("none", 5**records)
-			batched = append(batched, alone/send("batch", 5**records))
-			single = append(single, alone/send("each", *records))
-		}
-		slices.Sort(batched)
-		slices.Sort(single)
-		t.Logf("%d bytes: validate_many keeps %.2f, and validate %.2f", len(record), batched, single)
+		cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+		must(t, err)
+		t.Cleanup(cluster.Close)
+		kept := python.Lines(t, "", program, bundle, cluster.ListenAddrs()[0], topic, record, strconv.Itoa(3**records))
+		t.Logf("%d bytes: validate_many keeps %s", len(record), kept[0])
 	}
 }
 
