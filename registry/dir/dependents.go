@@ -18,14 +18,8 @@ func (r *Registry) Dependents(ctx context.Context, files ...string) ([]string, e
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	names := map[string]bool{}
-	var protos, others []string
-	for _, file := range files {
-		if resolve.IsProto(file) {
-			protos = append(protos, file)
-		} else {
-			others = append(others, file)
-		}
-	}
+	protos := slices.DeleteFunc(slices.Clone(files), func(file string) bool { return !resolve.IsProto(file) })
+	others := slices.DeleteFunc(slices.Clone(files), resolve.IsProto)
 	if err := r.messageDependents(ctx, files, names); err != nil {
 		return nil, err
 	}
@@ -72,10 +66,8 @@ func (r *Registry) otherDependents(ctx context.Context, files []string, names ma
 func (r *Registry) protoDependents(files []string, names map[string]bool) {
 	importers := r.importers()
 	seen := map[string]bool{}
-	for len(files) > 0 {
-		file := files[len(files)-1]
-		files = files[:len(files)-1]
-		for suffix, more := file, true; more; _, suffix, more = strings.Cut(suffix, "/") {
+	for ; len(files) > 0; files = files[1:] {
+		for suffix, more := files[0], true; more; _, suffix, more = strings.Cut(suffix, "/") {
 			for _, importer := range importers[suffix] {
 				if seen[importer] {
 					continue
@@ -102,9 +94,8 @@ func (r *Registry) importers() map[string][]string {
 			seen[file] = true
 		}
 	}
-	for len(open) > 0 {
-		file := open[len(open)-1]
-		open = open[:len(open)-1]
+	for ; len(open) > 0; open = open[1:] {
+		file := open[0]
 		raw, err := r.readFile(file)
 		if err != nil {
 			continue

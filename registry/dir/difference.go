@@ -23,31 +23,22 @@ func firstDifference(public, changed *evctl.Schema) (evctl.Position, string) {
 // differs returns a pointer to the first difference of two values that are not
 // the same; it leads to the parent of what is gone.
 func differs(a, b *jsondoc.Node) string {
-	if a.Kind != b.Kind {
+	if a == nil || a.Kind != b.Kind {
 		return ""
 	}
 	for _, m := range b.Members {
 		if old := a.Get(m.Name); old == nil || !equal(old, m.Value) {
-			return descend("/"+jsondoc.EscapePointer(m.Name), old, m.Value)
+			return "/" + jsondoc.EscapePointer(m.Name) + differs(old, m.Value)
 		}
 	}
 	for i, item := range b.Items {
-		if i >= len(a.Items) || !equal(a.Items[i], item) {
-			var old *jsondoc.Node
-			if i < len(a.Items) {
-				old = a.Items[i]
-			}
-			return descend("/"+strconv.Itoa(i), old, item)
+		if step := "/" + strconv.Itoa(i); i >= len(a.Items) {
+			return step
+		} else if !equal(a.Items[i], item) {
+			return step + differs(a.Items[i], item)
 		}
 	}
 	return ""
-}
-
-func descend(step string, a, b *jsondoc.Node) string {
-	if a == nil {
-		return step
-	}
-	return step + differs(a, b)
 }
 
 func equal(a, b *jsondoc.Node) bool { return string(a.Canonical()) == string(b.Canonical()) }

@@ -59,13 +59,8 @@ func (r *Registry) externals(ctx context.Context, s *subject) []resolve.External
 		s.externals = append(s.externals, e)
 		return true
 	})
-	for version, file := range s.files {
-		var d *resolve.Document
-		if s.inPlace() {
-			d = r.content(s)
-		} else {
-			d = r.document(file)
-		}
+	for version := range s.files {
+		d := r.content(s, version)
 		if d != nil && d.Err == nil {
 			r.resolver.Resolve(ctx, r.schema(s, version, d.Schema), scope)
 		}
@@ -92,10 +87,7 @@ func (r *Registry) UnlistedOrigins(ctx context.Context) []string {
 // fileOfURL returns the existing file that a URL names at the repository's git host, or "".
 func (r *Registry) fileOfURL(address string) string {
 	file := r.resolver.PathOfURL(address)
-	if file == "" {
-		return ""
-	}
-	if _, err := fs.Stat(r.fsys, file); err != nil {
+	if _, err := fs.Stat(r.fsys, file); file == "" || err != nil {
 		return ""
 	}
 	return file

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -63,12 +64,15 @@ func (r *Registry) isShared(ctx context.Context, f evctl.Finding) (bool, error) 
 	if f.Rule != rules.StrayFile.ID {
 		return false, nil
 	}
+	refersToFile := func(v *evctl.Schema) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Values(v.Refs)), func(ref *evctl.Schema) bool { return ref.File == f.Position.File })
+	}
 	for _, name := range r.Subjects() {
 		s, err := r.whole(ctx, name)
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(s.versions, func(v *evctl.Schema) bool { return refersTo(v, f.Position.File) }) {
+		if slices.ContainsFunc(s.versions, refersToFile) {
 			return true, nil
 		}
 	}
@@ -84,13 +88,4 @@ func (s *subject) referenceFindings(ctx context.Context) []evctl.Finding {
 		}
 	}
 	return findings
-}
-
-func refersTo(s *evctl.Schema, file string) bool {
-	for _, ref := range s.Refs {
-		if ref.File == file {
-			return true
-		}
-	}
-	return false
 }

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"path"
 	"slices"
@@ -62,8 +63,8 @@ func (r *Registry) formerClaim(paths []string) (claim, bool) {
 }
 
 // dropLocked ends the claim of each file that has returned to an unlisted folder, if evctl.lock
-// has the file under its default name. Release 0.6 gave such a file that name.
-func (f formerPaths) dropLocked(r *Registry) {
+// has the file under its default name, or with versions that since leaves out. Release 0.6 ended such a claim.
+func (f formerPaths) dropLocked(ctx context.Context, r *Registry) {
 	for _, file := range r.foundFiles {
 		c, _ := r.formerClaim(f[file])
 		name, paths := discover.LegalName(defaultName(file)[0]), append([]string{file}, f[file]...)
@@ -71,10 +72,21 @@ func (f formerPaths) dropLocked(r *Registry) {
 		hasReturned := len(slices.Compact(slices.Sorted(slices.Values(unlisted)))) < len(unlisted)
 		isOwn := func(v locked) bool { return slices.Contains(paths, v.Path) }
 		hasFile := func(s string) bool { return path.Base(s) == name && slices.ContainsFunc(r.lock.Subjects[s], isOwn) }
-		if kept := c.legal(c.subject); hasReturned && kept != name && r.lock.Subjects[kept] == nil && slices.ContainsFunc(r.Frozen(), hasFile) {
+		if kept := c.legal(c.subject); hasReturned && (kept != name && r.lock.Subjects[kept] == nil && slices.ContainsFunc(r.Frozen(), hasFile) ||
+			kept == name && r.history.countsBefore(ctx, r.lock.Subjects[name], c.pattern.Since)) {
 			maps.DeleteFunc(f, func(at string, _ []string) bool { return slices.Contains(unlisted, at) })
 		}
 	}
+}
+
+// countsBefore reports whether locked versions start before the content that a ref has. h may be nil.
+func (h *history) countsBefore(ctx context.Context, versions []locked, since string) bool {
+	if h == nil || since == "" || len(versions) < 2 {
+		return false
+	}
+	positions, _ := h.commitPositions(ctx) // reading the subject reports a lack of history
+	start, _ := h.repo.Resolve(ctx, since)
+	return positions[versions[1].Commit] > 0 && positions[versions[1].Commit] <= positions[start]
 }
 
 // seriesOf splits a path into its version, if it has one, and what all versions' paths share.

@@ -107,16 +107,15 @@ func (r *Registry) revision(s *subject, version int, at git.Revision) (State, er
 
 // loadInPlace returns the versions of a file that is edited in place.
 func (r *Registry) loadInPlace(ctx context.Context, s *subject) ([]*evctl.Schema, error) {
-	file := s.files[0]
 	if r.history != nil {
 		return r.loadHistory(ctx, s)
 	}
-	d := r.content(s)
+	d := r.content(s, 0)
 	if d == nil {
 		return []*evctl.Schema{}, nil // see Unchecked
 	}
 	if d.Err != nil {
-		s.report(unreadable(file, d.Err))
+		s.report(unreadable(s.files[0], d.Err))
 		return []*evctl.Schema{}, nil
 	}
 	s.current = r.schema(s, 0, d.Schema)
@@ -161,7 +160,7 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 
 // loadTip takes the published commit's content as a subject's only version.
 func (r *Registry) loadTip(s *subject) []*evctl.Schema {
-	d := r.content(s)
+	d := r.content(s, 0)
 	if s.absent || d == nil || d.Err != nil {
 		return []*evctl.Schema{}
 	}

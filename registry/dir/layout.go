@@ -86,12 +86,7 @@ func (l Layout) Paths() []string {
 		}
 	}
 	paths = append(paths, l.ImportRoots...)
-	if l.Search != "" {
-		paths = append(paths, l.Search)
-	}
-	if l.Settings != "" {
-		paths = append(paths, l.Settings)
-	}
+	paths = append(paths, slices.DeleteFunc([]string{l.Search, l.Settings}, func(folder string) bool { return folder == "" })...)
 	if slices.Contains(paths, ".") {
 		return []string{"."}
 	}

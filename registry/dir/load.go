@@ -98,12 +98,9 @@ func (r *Registry) settingsPosition(s *subject, key string) evctl.Position {
 	if s.settings == "" {
 		return evctl.Position{File: s.anyFile()}
 	}
-	text, err := r.readFile(s.settings)
-	if err != nil {
-		return evctl.Position{File: s.settings}
-	}
+	text, readErr := r.readFile(s.settings)
 	doc, err := yamldoc.Parse(s.settings, text)
-	if err != nil {
+	if readErr != nil || err != nil {
 		return evctl.Position{File: s.settings}
 	}
 	return doc.Position(key)

@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -223,7 +224,7 @@ func (r *Registry) assignMessages(documents map[string]*listed) {
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		for _, m := range byName[name] {
 			s := r.addMessage(name, *m, false)
-			s.claim = naming.Claim{Name: name, Message: m.Name, HasHeaders: m.HasHeaders, IsUnlisted: s.isUnlisted()}
+			s.claim = naming.Claim{Name: name, Message: m.Name, Topic: cmp.Or(m.topics...).Name, HasHeaders: m.HasHeaders, IsUnlisted: s.isUnlisted()}
 			for _, d := range m.senders {
 				s.claim.Files = append(s.claim.Files, d.File)
 			}
@@ -261,10 +262,10 @@ func (r *Registry) addMessage(name string, m message, headers bool) *subject {
 	return s
 }
 
-// content returns what a subject edited in place says; nil for a message that cannot be read.
-func (r *Registry) content(s *subject) *resolve.Document {
+// content returns what a version says, or a subject edited in place for 0; nil for a message that cannot be read.
+func (r *Registry) content(s *subject, version int) *resolve.Document {
 	if s.message == nil {
-		return r.document(s.files[0])
+		return r.document(s.files[version])
 	}
 	if schema := s.message.of(s.message.Message); schema != nil {
 		return &resolve.Document{Schema: schema}

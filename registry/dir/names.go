@@ -69,21 +69,19 @@ func (r *Registry) nameSubjects() {
 
 // nextNames gathers the inputs of the naming step.
 func (r *Registry) nextNames(settings map[string]string) naming.Table {
-	o := naming.Options{IsFull: r.layout.coversAll(), Reserved: r.layout.Reserved, Stored: map[string]bool{}}
+	o := naming.Options{IsFull: r.layout.coversAll(), Reserved: r.layout.Reserved, Stored: map[string]bool{}, Locked: map[[2]string]string{}}
 	for name := range settings {
 		o.Stored[name] = true
 	}
-	locked := map[[2]string]string{} // by file and the name's last element, since a document has many names
 	for _, name := range r.Frozen() {
 		if versions := r.lock.Subjects[name]; len(versions) > 0 {
 			o.Stored[name] = true
-			locked[[2]string{versions[len(versions)-1].Path, path.Base(name)}] = name
+			o.Locked[[2]string{versions[len(versions)-1].Path, path.Base(name)}] = name
 		}
 	}
 	var claims []naming.Claim
 	var files []string
 	for _, s := range r.claimants {
-		s.claim.Locked = locked[[2]string{s.claim.Files[0], path.Base(s.claim.Name)}]
 		claims, files = append(claims, s.claim), append(files, s.claim.Files...)
 	}
 	return naming.Next(r.past.names, claims, r.past.movesTo(r.fsys, files), o)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -70,12 +71,11 @@ func writeFolder(target string, files []scaffolded) error {
 type scaffolded struct{ name, text string }
 
 func scaffold(registry, name string, format evctl.Format, owner string) []scaffolded {
-	var settings strings.Builder
+	settings := "description: \"\"\n"
 	if owner != "" {
-		fmt.Fprintf(&settings, "owner: %s\n", quote(owner))
+		settings = "owner: " + quote(owner) + "\n" + settings
 	}
-	settings.WriteString("description: \"\"\n")
-	return []scaffolded{{"1" + format.Ext(), firstVersion(registry, name, format)}, {settingsName, settings.String()}}
+	return []scaffolded{{"1" + format.Ext(), firstVersion(registry, name, format)}, {settingsName, settings}}
 }
 
 // firstVersion writes JSON Schema in draft 7, the latest that every remote registry takes.
@@ -100,18 +100,11 @@ func typeName(name string) string {
 
 // identifier makes a text a name in Avro and Protobuf.
 func identifier(text string) string {
-	text = strings.Map(func(r rune) rune {
-		if r < 0x80 && isLetterOrDigit(byte(r)) {
-			return r
-		}
-		return '_'
-	}, text)
+	text = notInIdentifier.ReplaceAllString(text, "_")
 	if text == "" || text[0] >= '0' && text[0] <= '9' {
 		return "_" + text
 	}
 	return text
 }
 
-func isLetterOrDigit(c byte) bool {
-	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-}
+var notInIdentifier = regexp.MustCompile(`\W`)

@@ -61,7 +61,7 @@ func (r *Registry) continueNames(published *Registry, moves map[string]string) {
 	maps.Copy(p.former, published.past.former)
 	moved := p.movesTo(r.fsys, slices.Concat(r.foundFiles, r.asideFiles))
 	p.former.add(moved)
-	p.former.dropLocked(r)
+	p.former.dropLocked(context.Background(), r)
 	maps.Copy(p.kept, published.past.kept)
 	for _, e := range published.names.Entries { // an edit must not hide a subject from the search
 		p.kept[discover.Unversioned(cmp.Or(moved[e.Claim.Files[0]], e.Claim.Files[0]))] = true

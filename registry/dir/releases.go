@@ -38,10 +38,7 @@ func (r *Registry) listReleased() {
 		case s.inPlace() != (c.name == ""):
 			continue
 		}
-		number := 0
-		if !s.inPlace() {
-			number = s.addVersion(file, version)
-		}
+		number := s.addVersion(file, version)
 		if s.released == nil {
 			s.released = map[int][]string{}
 		}
@@ -49,10 +46,10 @@ func (r *Registry) listReleased() {
 	}
 }
 
-// addVersion returns the number of a version, after adding its file if the subject lacks it.
+// addVersion returns the number of a version, after adding its file if the subject lacks it; 0 for a file edited in place.
 func (s *subject) addVersion(file string, version discover.Version) int {
 	number := s.number(version.String())
-	if number != 0 {
+	if number != 0 || s.inPlace() {
 		return number
 	}
 	if number = len(s.files) + 1; version.Plain() {
@@ -87,7 +84,11 @@ func (r *Registry) shipped(ctx context.Context, s *subject, version int) ([]git.
 	}
 	paths = slices.Compact(append(paths, s.released[version]...))
 	var found []git.Revision
+	lock := r.lock.Subjects[s.lockName]
 	for _, commit := range commits {
+		if len(lock) > 0 && lock[0].Commit == commit && s.inPlace() && s.message == nil { // a former path must not shift locked numbers
+			found = slices.DeleteFunc(found, func(at git.Revision) bool { return at.Path != lock[0].Path })
+		}
 		at := slices.IndexFunc(paths, func(file string) bool { return h.releases.Blob(commit, file) != "" })
 		if at >= 0 {
 			found = append(found, git.Revision{Commit: commit, Path: paths[at], Blob: h.releases.Blob(commit, paths[at])})

@@ -82,7 +82,7 @@ func (r replay) findFormerPaths(ctx context.Context) formerPaths {
 			former.add(edit.Moves(ctx, r.history.repo))
 		}
 	}
-	former.dropLocked(r.Registry)
+	former.dropLocked(ctx, r.Registry)
 	return former
 }
 

@@ -73,7 +73,7 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 	slices.SortFunc(results, func(a, b subjectResult) int { return strings.Compare(a.subject, b.subject) })
 	for _, result := range results {
 		c.out.Notes = append(c.out.Notes, result.notes...)
-		if note := declared.Unjoined[result.subject]; note != "" && decide.ForgetMisses(result.findings) {
+		if note := cmp.Or(declared.Unjoined[result.subject], c.namesakeNote(declared, result)); note != "" && decide.ForgetMisses(result.findings) {
 			c.out.Notes = append(c.out.Notes, note)
 		}
 	}

@@ -3,9 +3,11 @@ package schemas
 import (
 	"context"
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/consumers"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
@@ -38,4 +40,16 @@ func (r ruleChecker) guardRenames(ctx context.Context, edits []evctl.Finding) ([
 		edits[i].Severity = evctl.Error
 	}
 	return slices.DeleteFunc(edits, func(f evctl.Finding) bool { return isRename(f) && f.Severity == evctl.Info }), nil
+}
+
+// namesakeNote names a consumer of an unknown subject that differs from the result's only in its folders, as a former name may.
+func (c *comparer) namesakeNote(declared *consumers.Declared, result subjectResult) string {
+	for _, reader := range declared.Consumers {
+		isNamesake := reader.Subject != result.subject && path.Base(reader.Subject) == path.Base(result.subject)
+		if isNamesake && len(result.findings) > 0 && !slices.Contains(c.Registries.Head.Subjects(), reader.Subject) {
+			return fmt.Sprintf("%s consumes %s, which is no subject here; if that name means %s, add to event-types in evctl.yaml: %[2]q: %[3]q",
+				reader.Service, reader.Subject, result.subject)
+		}
+	}
+	return ""
 }

@@ -13,6 +13,7 @@
 //     and in a tie only the one that evctl.lock names. A restored file keeps its age.
 //  3. Every other claim gets a qualified name, such as shop/created.
 //  4. With coverage: full, a claim that continues an entry gets that entry's name back.
+//     If a new evctl.lock has the entry under another name, as one of release 0.6 may, that name stays.
 //
 // So with coverage: full, no move, rival or merge changes the name of a claim. Without that
 // setting, a qualified name follows its folder and ends with the rivalry, because stored files
@@ -24,6 +25,9 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // A Claim is the request of one subject for a name.
@@ -33,7 +37,7 @@ type Claim struct {
 	Files   []string // the versions, ascending, or the documents that send the message
 	Folder  string   // what qualifies the name of a file
 	Message string   // the message's name in its document; empty for a file
-	Locked  string   // the name that evctl.lock has for this file or message
+	Topic   string   // the message's first topic, if any
 
 	HasHeaders bool // the message's headers need a name too
 	IsFound    bool // no pattern matches the present path
@@ -49,7 +53,8 @@ type Entry struct {
 	IsQualified   bool // by rule 3, in this step or in an earlier one
 	IsRestored    bool // rule 4 has changed the name
 
-	arrival int // the first step that had the claim
+	arrival int      // the first step that had the claim
+	paths   []string // of the first file, newest first
 }
 
 // A Table holds the names of one state. The zero value precedes the first step.
@@ -57,8 +62,9 @@ type Table struct {
 	Entries []Entry
 	IsFinal bool // the state was published with coverage: full, so rule 4 keeps its names
 
-	steps    int         // two for each call of Next: renamed files arrive before new ones
-	arrivals map[key]int // also of the files that are gone
+	steps    int             // two for each call of Next: renamed files arrive before new ones
+	arrivals map[key]int     // also of the files that are gone
+	stored   map[string]bool // the step's Options.Stored
 }
 
 // Contested returns the claimed names that have a qualified entry.
@@ -76,9 +82,10 @@ type key struct{ claim, file string }
 
 // Options are the settings and the stored names that a step respects.
 type Options struct {
-	IsFull   bool            // coverage: full
-	Reserved []string        // names that no found claim gets, unless IsFull is set
-	Stored   map[string]bool // names that evctl.lock or a subject.yaml uses
+	IsFull   bool                 // coverage: full
+	Reserved []string             // names that no found claim gets, unless IsFull is set
+	Stored   map[string]bool      // names that evctl.lock or a subject.yaml uses
+	Locked   map[[2]string]string // the names in evctl.lock, by the newest version's file and the name's last element
 }
 
 // A step is one call of Next.
@@ -93,14 +100,14 @@ type step struct {
 
 // Next returns an entry for each claim, in the claims' order. moves maps old paths to new ones.
 func Next(before Table, claims []Claim, moves map[string]string, o Options) Table {
-	next := Table{Entries: make([]Entry, len(claims)), steps: before.steps + 2, arrivals: map[key]int{}}
+	next := Table{Entries: make([]Entry, len(claims)), steps: before.steps + 2, arrivals: map[key]int{}, stored: o.Stored}
 	s := &step{Options: o, before: before, earlier: map[*Entry]Entry{}, vacated: map[string]bool{}, holders: map[string]*Entry{}}
 	renamed := map[string]int{}
 	for _, file := range moves {
 		renamed[file] = next.steps - min(len(before.Entries), 1) // the first table has no ages
 	}
 	for i, c := range claims {
-		next.Entries[i] = Entry{Claim: c, arrival: cmp.Or(before.arrivals[key{c.Name, c.Files[0]}], renamed[c.Files[0]], next.steps)}
+		next.Entries[i] = Entry{Claim: c, paths: c.Files[:1], arrival: cmp.Or(before.arrivals[key{c.Name, c.Files[0]}], renamed[c.Files[0]], next.steps)}
 		s.entries = append(s.entries, &next.Entries[i])
 	}
 	s.continueEntries(moves)
@@ -127,10 +134,11 @@ func (s *step) continueEntries(moves map[string]string) {
 	for _, was := range s.before.Entries {
 		name, file := was.Claim.Name, was.Claim.Files[0]
 		e := successor(was.Claim)
-		// A document that a branch lacks may be newer than the branch, and so has lost no message.
-		if e == nil && was.Claim.Message != "" && s.before.IsFinal && at[key{"", file}] != nil {
+		if e == nil && was.Claim.Message != "" && s.before.IsFinal {
 			arrived := slices.DeleteFunc(slices.Clone(s.entries), func(n *Entry) bool {
-				return n.Claim.Name != name || path.Base(n.Claim.Files[0]) != path.Base(file) ||
+				// A document that a branch lacks may be newer than the branch, so only the topic shows a move.
+				hasLeft := at[key{"", file}] != nil || n.Claim.Topic != "" && n.Claim.Topic == was.Claim.Topic
+				return !hasLeft || n.Claim.Name != name || path.Base(n.Claim.Files[0]) != path.Base(file) ||
 					slices.ContainsFunc(s.before.Entries, func(other Entry) bool { return successor(other.Claim) == n })
 			})
 			if len(arrived) == 1 {
@@ -143,6 +151,7 @@ func (s *step) continueEntries(moves map[string]string) {
 		if e != nil && s.earlier[e].Name != name { // two messages that become one keep the plain name
 			s.earlier[e] = was
 			e.arrival = min(e.arrival, was.arrival)
+			e.paths = slices.Compact(slices.Concat(e.paths, was.paths))
 		}
 	}
 }
@@ -167,15 +176,36 @@ func (s *step) restoreNames() {
 	}
 }
 
-// published returns the entry whose name a claim keeps, or the zero value.
+// published returns the entry whose name a claim keeps. The name is empty if there is none.
 func (s *step) published(e *Entry) Entry {
+	var name string
 	switch c := e.Claim; {
 	case s.before.IsFinal && !c.IsChosen && !s.earlier[e].Claim.IsChosen:
-		return s.earlier[e]
+		if name = s.lockedName(c, e.paths...); !s.isRenamedByLock(e, name) {
+			return s.earlier[e]
+		}
 	case !s.before.IsFinal && c.IsUnlisted: // the history may be missing
-		return Entry{Name: c.Locked, IsQualified: c.Locked != c.Name}
+		name = s.lockedName(c, c.Files[0])
 	}
-	return Entry{}
+	return Entry{Name: name, IsQualified: name != e.Claim.Name}
+}
+
+// lockedName returns the name that evctl.lock has for a claim at one of the paths, or "".
+func (s *step) lockedName(c Claim, paths ...string) (name string) {
+	for _, file := range paths {
+		name = cmp.Or(name, s.Locked[[2]string{file, path.Base(c.Name)}])
+	}
+	return name
+}
+
+// isRenamedByLock reports whether a locked name replaces the earlier one. The name must be newly stored,
+// free, and possible under rule 2 or 3: a lock may be older than a move or than the layout.
+func (s *step) isRenamedByLock(e *Entry, name string) bool {
+	was := s.earlier[e].Name
+	qualifier, hasClaim := strings.CutSuffix(name, e.Claim.Name)
+	qualifies := func(file string) bool { return strings.HasPrefix(discover.LegalName(file)+"/", qualifier) }
+	return hasClaim && was != "" && !s.Stored[was] && !s.before.stored[was] && !s.before.stored[name] &&
+		slices.ContainsFunc(e.paths, qualifies) && !slices.ContainsFunc(s.before.Entries, func(other Entry) bool { return other.Name == name })
 }
 
 func (s *step) restore(e *Entry, name string, isQualified bool) {

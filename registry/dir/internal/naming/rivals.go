@@ -78,7 +78,7 @@ func (s *step) winner(rivals []*Entry) *Entry {
 	oldest := slices.MinFunc(rivals, func(a, b *Entry) int { return a.arrival - b.arrival })
 	c := oldest.Claim
 	embedded := slices.IndexFunc(rivals, func(e *Entry) bool { return e.Claim.IsEmbedded })
-	locked := slices.IndexFunc(rivals, func(e *Entry) bool { return e.Claim.Locked == c.Name })
+	locked := slices.IndexFunc(rivals, func(e *Entry) bool { return s.lockedName(e.Claim, e.Claim.Files[0]) == c.Name })
 	isTie := slices.ContainsFunc(rivals, func(e *Entry) bool { return e != oldest && e.arrival == oldest.arrival })
 	// The plain name would detach the oldest claim from its lock or its subject.yaml.
 	isStoredAsQualified := s.Stored[discover.LegalName(c.qualified())] || s.Stored[discover.LegalName(c.Files[0])]
