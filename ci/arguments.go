@@ -39,7 +39,7 @@ func load(o Options) (*config.Config, error) {
 
 func (o Options) openChange(ctx context.Context) (*change.Change, error) {
 	sides := change.Options{Against: o.Against, Staged: o.Staged, All: o.All, Offline: o.Staged || o.Offline, Layout: sources.Layout(o.Config)}
-	sides.HasRemote = o.Config.Registry.Remote()
+	sides.HasRemote, sides.Upstream = o.Config.Registry.Remote(), o.Config.Upstream
 	return change.Open(ctx, o.Config.Root, sides)
 }
 

@@ -26,8 +26,7 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 	if err != nil {
 		return report.Report{}, err
 	}
-	sides := change.Options{Against: o.Against, Staged: true, Tolerant: true, Layout: sources.Layout(o.Config)}
-	sides.HasRemote = o.Config.Registry.Remote()
+	sides := change.Options{Against: o.Against, Staged: true, Tolerant: true, Layout: sources.Layout(o.Config), HasRemote: o.Config.Registry.Remote(), Upstream: o.Config.Upstream}
 	branch, err := change.Open(ctx, o.Config.Root, sides)
 	if err != nil {
 		return report.Report{}, err

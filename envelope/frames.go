@@ -15,7 +15,8 @@ type frame struct {
 	unplaced bool   // see Record.Unplaced
 	origin   string // see Record.Origin
 
-	header *wireHeader // what stood before the text; nil if nothing did
+	header *wireHeader   // what stood before the text; nil if nothing did
+	reader *recordReader // for Record.Topic; nil without one
 }
 
 // end returns the offset behind the frame.

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -108,6 +109,7 @@ type Record struct {
 	// Origin, if set, names the record of which this one is a dead letter. The findings
 	// name it too, and the event has no ordering checks.
 	Origin string
+	Topic  string // if set, selects the entry of Options.Topics for the value, in place of Stream.Topic
 }
 
 // Split splits r into events as ReadStream does. The returned function yields one
@@ -186,20 +188,25 @@ type stream struct {
 
 func (c *Checker) newStream(in Stream) *stream {
 	reader := c.topicReader(c.options.Role, in.Topic)
-	useTopic := reader.hasTopic && reader.rule.declared && !reader.rule.unchecked && in.Subject.Subject == ""
-	if !useTopic {
-		reader.rule = &topicRule{plain: in.Plain, tombstones: true}
-		if in.Plain {
-			reader.rule.subject = in.Subject
-		}
-	}
-	for _, rule := range append([]*topicRule{reader.rule}, reader.rule.others...) {
-		c.store.streamSubjects.Store(rule.subject.Subject, true)
-	}
+	reader.rule = c.streamRule(&in, in.Topic)
 	if in.Decode != nil {
 		reader.custom = &customDecoders{create: in.Decode, bySchema: map[*evctl.Schema]decoder{}}
 	}
 	return &stream{Stream: in, checker: c, reader: reader}
+}
+
+// streamRule returns the rule for a stream's records of a topic, which may be empty.
+func (c *Checker) streamRule(in *Stream, topic string) *topicRule {
+	rule := c.topics.find(topic)
+	if topic == "" || !rule.declared || rule.unchecked || in.Subject.Subject != "" {
+		if rule = (&topicRule{plain: in.Plain, tombstones: true}); in.Plain {
+			rule.subject = in.Subject
+		}
+	}
+	for _, rule := range append([]*topicRule{rule}, rule.others...) {
+		c.store.streamSubjects.LoadOrStore(rule.subject.Subject, true)
+	}
+	return rule
 }
 
 // keyedRecord reads the next of Records, with its key, into an entry.
@@ -222,8 +229,11 @@ func (s *stream) record(ctx context.Context, f *frame) (Record, error) {
 		Frame: framing.Frame{Text: r.Text, Line: r.Line, Offset: r.Offset, Pause: r.Last},
 		next:  r.Next, outside: r.Outside, unplaced: r.Unplaced, origin: r.Origin,
 	}
+	if r.Topic != "" {
+		f.reader = s.reader.withRule(s.checker.streamRule(&s.Stream, r.Topic))
+	}
 	if err == nil && s.Framed {
-		f.Text, f.header, err = s.reader.open(ctx, r.Headers, r.Header, r.Text)
+		f.Text, f.header, err = cmp.Or(f.reader, &s.reader).open(ctx, r.Headers, r.Header, r.Text)
 	}
 	f.Size = len(f.Text)
 	return r, err

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -171,7 +172,7 @@ func (s *stream) check(ctx context.Context, e *entry) (err error) {
 		e.result = j.result
 		return nil
 	}
-	if e.result, err = s.reader.check(ctx, s.Name, e.Text, e.header); err != nil {
+	if e.result, err = cmp.Or(e.reader, &s.reader).check(ctx, s.Name, e.Text, e.header); err != nil {
 		return err
 	}
 	if e.keyed {

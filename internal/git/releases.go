@@ -165,7 +165,7 @@ func (rs *Releases) findLatest(ctx context.Context, names []string) error {
 // readChanges lists the first release, and compares each other with the one before it.
 func (rs *Releases) readChanges(ctx context.Context) error {
 	add := func(index int, path, mode, blob string) {
-		if !isRegular(mode) {
+		if !isRegular(mode) && mode != submodule {
 			blob = ""
 		}
 		rs.changes[path] = append(rs.changes[path], change{index, blob})
@@ -174,8 +174,10 @@ func (rs *Releases) readChanges(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, f := range first.files {
-		add(0, f.path, f.mode, f.id)
+	for _, f := range slices.Concat(first.submodules, first.files) {
+		if !isInside(f.path, first.mounted) { // later releases differ only in the submodule's commit
+			add(0, f.path, f.mode, f.id)
+		}
 	}
 	var steps []Step
 	for i, commit := range rs.Commits[1:] {
@@ -196,7 +198,7 @@ func (rs *Releases) readChanges(ctx context.Context) error {
 // Paths returns the files of all releases, sorted.
 func (rs *Releases) Paths() []string { return slices.Sorted(maps.Keys(rs.changes)) }
 
-// Blob returns the object id of a file in a release, or "".
+// Blob returns the object id of a file or submodule in a release, or "".
 func (rs *Releases) Blob(commit, path string) string {
 	changes := rs.changes[path]
 	after, _ := slices.BinarySearchFunc(changes, rs.indexes[commit]+1, func(c change, index int) int { return c.index - index })

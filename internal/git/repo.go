@@ -53,6 +53,7 @@ type Repo struct {
 	closed  bool
 
 	hiddenSubmodules []string // see HideSubmodules
+	mounts           string   // object folders: see Mount
 }
 
 // Open finds the repository that dir lies in. An offline repository never

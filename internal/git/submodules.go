@@ -2,9 +2,31 @@ package git
 
 import (
 	"io/fs"
+	"path/filepath"
 	"slices"
 	"strings"
 )
+
+// Mount makes trees list the files of the submodules that are checked out in some folders.
+// A submodule is found by its commit, so also at a former path. Other folders are ignored.
+func Mount(folders []string) Option {
+	return func(r *Repo) {
+		for _, folder := range folders {
+			if dir, err := r.line(r.ctx, "rev-parse", "--resolve-git-dir", filepath.Join(r.root, folder, ".git")); err == nil {
+				r.mounts += filepath.Join(dir, "objects") + string(filepath.ListSeparator)
+				r.env = append(r.env, "GIT_ALTERNATE_OBJECT_DIRECTORIES="+r.mounts)
+			}
+		}
+	}
+}
+
+// Mounted returns the submodules whose files a tree lists.
+func Mounted(files fs.FS) []string {
+	if tree, ok := files.(Files); ok {
+		return tree.mounted
+	}
+	return nil
+}
 
 // HideSubmodules makes [Visible] and [Files.WorkTree] show some submodules as not
 // checked out. Call it before the repository is used concurrently.
@@ -27,14 +49,14 @@ type emptied struct {
 	folders []string
 }
 
-func (e *emptied) hides(name string) bool {
-	return slices.ContainsFunc(e.folders, func(folder string) bool { return strings.HasPrefix(name, folder+"/") })
+func isInside(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(name, folder+"/") })
 }
 
 // source returns the file system to ask for a name: an empty one if the name is hidden.
 func (e *emptied) source(name string) fs.FS {
-	if e.hides(name) {
-		return noFiles{}
+	if isInside(name, e.folders) {
+		return Files{&Tree{}}
 	}
 	return e.files
 }
@@ -51,9 +73,3 @@ func (e *emptied) ReadDir(name string) ([]fs.DirEntry, error) {
 func (e *emptied) ReadLink(name string) (string, error) { return fs.ReadLink(e.source(name), name) }
 
 func (e *emptied) Lstat(name string) (fs.FileInfo, error) { return fs.Lstat(e.source(name), name) }
-
-type noFiles struct{}
-
-func (noFiles) Open(name string) (fs.File, error) {
-	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-}

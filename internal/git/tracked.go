@@ -52,13 +52,3 @@ func TrackedIn(ctx context.Context, dir string) Tracked {
 	}
 	return tracked
 }
-
-// EditedIn returns the files in which a submodule's checkout differs from its commit in the tree.
-func (t Files) EditedIn(ctx context.Context, folder string) (files []string, _ error) {
-	inner := &Repo{root: filepath.Join(t.repo.root, folder), env: environment()}
-	out, err := inner.run(ctx, "diff-tree", "-r", "--name-only", "-z", t.Tracked(".").Submodules[folder], "HEAD", "--")
-	for name := range strings.FieldsFuncSeq(string(out), func(c rune) bool { return c == 0 }) {
-		files = append(files, folder+"/"+name)
-	}
-	return files, err
-}

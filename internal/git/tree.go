@@ -11,13 +11,13 @@ import (
 
 // A Tree is the files of a commit or of the index, as a file system. Names are
 // read when it is made, contents when a file is opened. Symbolic links are
-// listed but cannot be opened; submodules are left out.
+// listed but cannot be opened; submodules are left out, except with [Mount].
 type Tree struct {
-	repo   *Repo
-	commit string   // set if the tree holds all files of a commit
-	files  []listed // by path, in the order of bytes: what a folder holds is in a row
-
+	repo       *Repo
+	commit     string   // set if the tree holds all files of a commit
+	files      []listed // by path, in the order of bytes: what a folder holds is in a row
 	submodules []listed
+	mounted    []string
 }
 
 // listed is a file as git lists it.
@@ -97,6 +97,9 @@ func (t *Tree) add(name, mode, id string) {
 	case !fs.ValidPath(name), t.repo.gaps.hidden[name]:
 	case mode == submodule:
 		t.submodules = append(t.submodules, listed{name, mode, id})
+		if t.repo.mounts != "" && t.addFolder(name+"/", id+"^{tree}", len(id)/2) == nil {
+			t.mounted = append(t.mounted, name)
+		}
 	default:
 		t.files = append(t.files, listed{name, mode, id})
 	}

@@ -122,6 +122,7 @@ func openAfter(fsys fs.FS, layout Layout, p past) (*Registry, error) {
 	if layout.remote == nil {
 		layout.remote, layout.kinds = sync.OnceValue(layout.readRemote), new(sync.Map)
 	}
+	layout.Exclude = slices.Concat(layout.Exclude, git.Mounted(fsys)) // also before upstream listed the folder
 	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}, past: p}
 	r.resolver = r.newResolver()
 	if err := r.compileLayout(); err != nil {

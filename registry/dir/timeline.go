@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
 )
 
 // A timeline finds the commits at which a schema or a document may differ: those that edit its
@@ -85,7 +86,10 @@ func (t *timeline) moments() []moment {
 // search returns the first published commit, those that edit one of the files, and the last.
 func (t *timeline) search(ctx context.Context) ([]string, error) {
 	r := t.registry
-	files := slices.Sorted(maps.Keys(t.files))
+	files := append(slices.Sorted(maps.Keys(t.files)), git.Mounted(r.fsys)...)
+	for i := 0; i < len(t.commits) && git.Mounted(r.fsys) != nil; i++ { // a submodule may have had another path
+		files = slices.Compact(append(files, git.Mounted(r.at(snapshot{commit: t.commits[i]}).fsys)...))
+	}
 	if r.byTag() {
 		return r.releasesTouching(ctx, t.subject, t.version, files)
 	}

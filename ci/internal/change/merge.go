@@ -69,6 +69,7 @@ func isMergedByLine(file string) bool {
 }
 
 // takeUnedited takes the files that only the base branch has added, changed or deleted.
+// A submodule stays as it is if the clone lacks the base branch's commit of it.
 func takeUnedited(merged *Overlay, base, ancestor *git.Tree, edits []git.Change) error {
 	edited := map[string]bool{}
 	for _, e := range edits {
@@ -80,7 +81,7 @@ func takeUnedited(merged *Overlay, base, ancestor *git.Tree, edits []git.Change)
 				return err
 			}
 			blob, _ := side.from.Blob(name)
-			if other, ok := side.to.Blob(name); !ok || other != blob {
+			if other, ok := side.to.Blob(name); (!ok || other != blob) && discover.AbsentSubmodule(base, name) == nil {
 				merged.Take(name)
 			}
 			return nil

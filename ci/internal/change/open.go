@@ -24,6 +24,7 @@ type Options struct {
 	Offline  bool
 	Tolerant bool       // compare with what an incomplete clone has; implies Offline
 	Layout   dir.Layout // tells whether uncommitted files on the base branch are a change
+	Upstream []string   // submodules among these entries are read like folders
 
 	// HasRemote means that a remote registry is configured. Its versions include the types of submodules.
 	HasRemote bool
@@ -31,7 +32,7 @@ type Options struct {
 
 // Open finds the change of the repository at root. The caller must close Change.Repo.
 func Open(ctx context.Context, root string, o Options) (*Change, error) {
-	var options []git.Option
+	options := []git.Option{git.Mount(o.Upstream)}
 	if o.Offline {
 		options = append(options, git.Offline)
 	}

@@ -9,14 +9,23 @@ import (
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // Compared returns the files whose schemas are compared: Unignored without the hidden submodules.
 func (c *Change) Compared() fs.FS { return git.Visible(c.Repo, c.Unignored) }
 
-// hideSubmodules hides the checked-out submodules whose pins stay. No commit has their files, so
-// only then does a break look the same in the history, in a hook and in every clone.
+// SubmoduleFiles returns the files that the updated upstream submodules had before the change.
+func (c *Change) SubmoduleFiles() (files []string) {
+	for _, folder := range c.Submodules {
+		resolve.WalkFiles(c.Ancestor.Files, folder, func(file string) { files = append(files, file) })
+	}
+	return files
+}
+
+// hideSubmodules hides the checked-out submodules whose pins stay, and whose files no commit lists.
+// Only then does a break look the same in the history, in a hook and in every clone.
 func (c *Change) hideSubmodules(ctx context.Context, layout dir.Layout) {
 	start, moved := c.Ancestor, c.Submodules
 	if c.Tip != nil { // a check of the branch's state, whatever its last commit did
@@ -29,7 +38,7 @@ func (c *Change) hideSubmodules(ctx context.Context, layout dir.Layout) {
 	workTree := git.WithoutIgnored(ctx, c.Repo.Root(), confined.Dir(c.Repo.Root()))
 	var folders []string
 	for folder := range commit.Tracked(".").Submodules {
-		if entries, _ := fs.ReadDir(workTree, folder); len(entries) > 0 && !slices.Contains(moved, folder) {
+		if entries, _ := fs.ReadDir(workTree, folder); len(entries) > 0 && !slices.Contains(moved, folder) && !Exists(commit, folder) {
 			folders = append(folders, folder)
 		}
 	}

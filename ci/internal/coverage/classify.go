@@ -122,7 +122,9 @@ func (c *classifier) isOtherLanguage(file string) bool {
 
 // exclusion returns why a file need not be checked, or "".
 func (c *classifier) exclusion(file string) string {
-	if c.Registries.Layout.Excludes(file) {
+	if (dir.Layout{Exclude: c.Policy.Config.Upstream}).Excludes(file) {
+		return "listed under upstream"
+	} else if c.Registries.Layout.Excludes(file) {
 		return "listed under exclude"
 	}
 	if role, _ := c.Registries.Head.Role(file); role != dir.Unclaimed {

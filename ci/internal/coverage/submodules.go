@@ -14,7 +14,6 @@ import (
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
-	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
@@ -27,17 +26,25 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 	if _, err := fs.Lstat(c.Change.Head.Files, folder); err != nil && !c.Change.Staged {
 		return g, false // removed
 	}
-	files := confined.Dir(c.Policy.Config.Root) // neither commits nor the index list its files
+	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
+	if err != nil {
+		return check.Gap{Family: "compat", At: evctl.Position{File: folder}, Cause: err.Error(), Remedy: "run evctl config verify"}, true
+	}
+	files := confined.Dir(c.Policy.Config.Root) // commits and the index may not list its files
 	if slices.Contains(c.Policy.Config.Upstream, folder) {
-		const cause, remedy = "the update edits a file that this repository's schemas refer to, and these are not compared", "review that edit, and file an exception"
-		return check.Gap{Family: "compat", At: evctl.Position{File: folder}, Cause: cause, Remedy: remedy}, c.usesFileIn(ctx, files, folder)
+		lacks := func(place string) bool {
+			return cmp.Or(discover.AbsentSubmodule(c.Change.Base.Files, place+"/"), discover.AbsentSubmodule(c.Change.Ancestor.Files, place+"/")) != nil
+		}
+		const cause = "the submodule lacks its commit from before the change, so the schemas that refer to it are not compared"
+		g = check.Gap{Family: "compat", At: evctl.Position{File: folder}, Cause: cause, Remedy: "run git -C " + sources.ShellWord(folder) + " fetch origin; if that commit is lost, file an exception"}
+		return g, (lacks(folder) || slices.ContainsFunc(c.Policy.Approval.Upstream, lacks)) && usesFileIn(ctx, workTree, files, folder)
 	}
 	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
-		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, folder)); way != "" {
+		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, workTree, folder)); way != "" {
 			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)
 			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init " + folder, NoExclude: true}, true
 		}
-	} else if c.usesFileIn(ctx, files, folder) {
+	} else if usesFileIn(ctx, workTree, files, folder) {
 		return check.Gap{Family: "compat", Cause: "the submodule moved, and its schemas are not compared", Remedy: "check them in their own repository, and list " + folder + " under upstream in evctl.yaml", NoExclude: true}, true
 	}
 	if c.inScope(folder) {
@@ -47,23 +54,13 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 }
 
 // usesFileIn reports whether a checked-out submodule holds a subject, or a file that a subject refers to.
-// Of an upstream submodule, only the files that the update edits count.
-func (c *classifier) usesFileIn(ctx context.Context, files fs.FS, folder string) bool {
+func usesFileIn(ctx context.Context, workTree *dir.Registry, files fs.FS, folder string) bool {
 	var held []string
 	resolve.WalkFiles(files, folder, func(file string) {
 		if !discover.IsDocumentation(file) {
 			held = append(held, file)
 		}
 	})
-	if before, ok := c.Change.Ancestor.Files.(git.Files); ok && slices.Contains(c.Policy.Config.Upstream, folder) {
-		if edited, err := before.EditedIn(ctx, folder); err == nil {
-			held = edited
-		}
-	}
-	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
-	if err != nil {
-		return true
-	}
 	dependents, err := workTree.Dependents(ctx, held...)
 	return err != nil || len(dependents) > 0 || slices.ContainsFunc(held, func(file string) bool {
 		_, claimed := workTree.SubjectOf(file)
@@ -93,11 +90,7 @@ func pathInto(layout dir.Layout, folder string) string {
 
 // referenceInto describes a reference that may lead into a submodule whose files are unknown, or
 // returns "". A $ref has to name the folder. An import or an Avro name could be anywhere.
-func (c *classifier) referenceInto(ctx context.Context, folder string) string {
-	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
-	if err != nil {
-		return "a reference"
-	}
+func (c *classifier) referenceInto(ctx context.Context, workTree *dir.Registry, folder string) string {
 	findings, _ := workTree.Findings(ctx) // only a history can fail
 	for _, f := range append(findings, workTree.Unchecked(nil, nil)...) {
 		isUnresolved := f.Rule == registryrules.RefUnresolved.ID

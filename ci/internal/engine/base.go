@@ -179,6 +179,26 @@ func (b *baseBranch) followReplaced(found []evctl.Finding) {
 	finding.PairDualWrites(gone, added, func(was, now evctl.Finding) { index.First(match.Site(was)).Site = match.Site(now) })
 }
 
+// followOutboxes moves the base branch's finding about an outbox that nothing empties to the function
+// that reads the outbox now. The fault belongs to the table, which is the finding's path.
+func (b *baseBranch) followOutboxes(found []evctl.Finding) {
+	isNeverEmptied := func(f evctl.Finding) bool { return f.Rule == lintrules.OutboxNeverEmptied.ID }
+	before, after := finding.Filter(found, isNeverEmptied), finding.Filter(b.own.Code.Findings(), isNeverEmptied)
+	added := slices.DeleteFunc(slices.Clone(after), match.NewIndex(before).Mentions)
+	for _, was := range slices.DeleteFunc(before, match.NewIndex(after).Mentions) {
+		at := slices.IndexFunc(added, func(f evctl.Finding) bool { return f.Path == was.Path })
+		for i, f := range found {
+			switch {
+			case at < 0 || f.Position != was.Position:
+			case isNeverEmptied(f):
+				found[i].Subject, found[i].Key = added[at].Subject, added[at].Key
+			case f.Rule == "rfc/rly-002":
+				found[i].Path = added[at].Subject
+			}
+		}
+	}
+}
+
 // followCode gives the base branch's findings the names that their code has after the change.
 func (b *baseBranch) followCode(found []evctl.Finding) {
 	own := match.NewIndex(b.own.Findings)

@@ -42,7 +42,7 @@ func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events
 			schemas = append(schemas, file)
 		}
 	}
-	subjects, err := l.subjectsOf(ctx, schemas)
+	subjects, err := l.subjectsOf(ctx, append(schemas, l.Change.SubmoduleFiles()...))
 	if len(subjects) > 0 {
 		events = append(events, subjects...)
 		roots = []string{"."}

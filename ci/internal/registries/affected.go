@@ -29,7 +29,7 @@ func (o *opener) affected(ctx context.Context) ([]string, error) {
 			names[name] = true
 		}
 	}
-	var shared []string
+	shared := o.Change.SubmoduleFiles()
 	for file := range o.Change.Paths {
 		if !o.Change.CouldBeSchema(file) {
 			continue

@@ -42,7 +42,10 @@ func Open(ctx context.Context, in check.Input) (check.Registries, []string, erro
 	}
 	err := o.open(ctx)
 	if err == nil && git.HidesSubmodules(o.Change.Repo) {
-		err = o.openWithSubmodules()
+		r := &o.Registries
+		if r.WithSubmodules, err = dir.Open(o.Change.Unignored, r.Layout); err == nil && r.Published != nil {
+			r.Pair().AddLater(r.WithSubmodules)
+		}
 	}
 	return o.Registries, o.notes, err
 }
@@ -115,16 +118,6 @@ func (o *opener) keepNames(ctx context.Context) error {
 	published, err := dir.Published(ctx, o.Change.Repo, o.Change.Base.Commit, o.Policy.PublishedLayout())
 	if err == nil {
 		o.Registries.Pair().AddEarlier(published, nil)
-	}
-	return err
-}
-
-// openWithSubmodules opens the registry for the checks that read the types of submodules.
-func (o *opener) openWithSubmodules() (err error) {
-	r := &o.Registries
-	r.WithSubmodules, err = dir.Open(o.Change.Unignored, r.Layout)
-	if err == nil && r.Published != nil {
-		r.Pair().AddLater(r.WithSubmodules)
 	}
 	return err
 }

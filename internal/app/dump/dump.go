@@ -5,6 +5,7 @@ package dump
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 
@@ -178,6 +179,7 @@ func (u *unwrapper) open(all []envelope.Record, r envelope.Record, depth int) ([
 		if in.Headers == nil {
 			in.Headers = r.Headers
 		}
+		in.Topic = cmp.Or(r.Topic, in.Topic)
 		if !in.Keyed {
 			in.Key, in.Keyed = r.Key, r.Keyed
 		}

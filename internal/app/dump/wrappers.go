@@ -98,6 +98,7 @@ func (w *wrapped) contents() (inner []envelope.Record, err error) {
 	r := envelope.Record{Headers: recordHeaders(w.members["headers"])}
 	r.Header = headerValue(r.Headers, wire.Header)
 	r.Key, r.Keyed = w.recordKey()
+	_ = json.Unmarshal(w.members["topic"], &r.Topic) // only the dumps of Kafka have one
 	if value == nil || string(value) == "null" {
 		if isTombstone(r) {
 			return nil, nil

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"reflect"
@@ -28,16 +29,16 @@ import (
 // own and the upstream ones. Whatever compares, publishes or counts subjects takes the Registry alone.
 type Catalog struct {
 	*dir.Registry
-	Upstream     map[string]string                // by subject: its bundle or submodule
-	TypeSettings eventtype.Settings               // the configured ones over the owners'
-	Topics       map[string]envelope.TopicOptions // the owners'
+	Upstream     map[string]string           // by subject: its bundle or submodule
+	TypeSettings eventtype.Settings          // the configured ones over the owners'
+	owners       map[string]envelope.Options // by bundle or submodule
 	versions     map[string][]*evctl.Schema
 }
 
 // NewCatalog reads bundles from files. Submodules have their commits in pins if that is a git tree, and
 // else those of their checkouts. With an error, the catalog still has what could be read.
 func NewCatalog(ctx context.Context, cfg *config.Config, own *dir.Registry, files, pins fs.FS) (c *Catalog, err error) {
-	c = &Catalog{own, map[string]string{}, TypeSettings(cfg), map[string]envelope.TopicOptions{}, map[string][]*evctl.Schema{}}
+	c = &Catalog{own, map[string]string{}, TypeSettings(cfg), map[string]envelope.Options{}, map[string][]*evctl.Schema{}}
 	for _, entry := range cfg.Upstream {
 		places := Matches(cfg, files, entry)
 		if places == nil { // a submodule, or a bundle that is missing or in a folder that is not searched
@@ -92,10 +93,7 @@ func (c *Catalog) read(ctx context.Context, cfg *config.Config, files, pins fs.F
 		if err != nil {
 			return usage.Errorf(checkOut, "upstream %s: %v", place, err)
 		}
-		for name, topic := range owner.Envelope.Topics {
-			c.Topics[name] = envelope.TopicOptions(topic)
-		}
-		return c.add(ctx, place, theirs, TypeSettings(owner))
+		return c.add(ctx, place, theirs, EnvelopeOptions(owner, &Catalog{Registry: theirs}))
 	}
 	var bundle *envelope.Files
 	data, err := bundlefile.Require(files, place)
@@ -103,10 +101,13 @@ func (c *Catalog) read(ctx context.Context, cfg *config.Config, files, pins fs.F
 		bundle, err = envelope.FromBundle(data)
 	}
 	if err != nil {
-		return usage.Errorf("fetch the bundle from its owner and commit it, or correct upstream in evctl.yaml", "upstream %s: %v", place, err)
+		hint := fmt.Sprintf("fetch the bundle from its owner and commit it, or correct upstream in %s", cfg.Position("upstream"))
+		if folders := slices.Sorted(maps.Keys(git.TrackedIn(ctx, cfg.Root).Submodules)); len(folders) > 0 {
+			hint += fmt.Sprintf("; the submodules are now %q", folders)
+		}
+		return usage.Errorf(hint, "upstream %s: %v", place, err)
 	}
-	maps.Copy(c.Topics, bundle.Options().Topics)
-	return c.add(ctx, place, bundle, eventtype.Settings{Types: bundle.Options().EventTypes, Match: bundle.Options().MatchEventTypes})
+	return c.add(ctx, place, bundle, bundle.Options())
 }
 
 // openCommit reads a commit under its own configuration, so that subjects have their owner's names and numbers.
@@ -139,10 +140,11 @@ func openCommit(ctx context.Context, repo *git.Repo, commit string) (*dir.Regist
 
 // add takes the subjects whose names are free, and reports the first other one.
 // Copies of a subject must agree, because a validator may load either one.
-func (c *Catalog) add(ctx context.Context, place string, source Listable, owner eventtype.Settings) (clash error) {
-	types := maps.Collect(maps.All(owner.Types))
+func (c *Catalog) add(ctx context.Context, place string, source Listable, owner envelope.Options) (clash error) {
+	c.owners[place] = owner
+	types := maps.Collect(maps.All(owner.EventTypes))
 	maps.Copy(types, c.TypeSettings.Types)
-	c.TypeSettings = eventtype.Settings{Types: types, Match: c.TypeSettings.Match || owner.Match}
+	c.TypeSettings = eventtype.Settings{Types: types, Match: c.TypeSettings.Match || owner.MatchEventTypes}
 	own, theirs := c.TypeSettings.Index(c.Registry.Subjects()), c.TypeSettings.Index(source.Subjects())
 	same := func(a, b *evctl.Schema) bool { return reflect.DeepEqual(a, b) || sameschema.Same(ctx, a, b) }
 	for _, name := range source.Subjects() {
@@ -198,4 +200,52 @@ func (c *Catalog) Differing(other *Catalog) (names []string) {
 		}
 	}
 	return names
+}
+
+// EnvelopeOptions returns the validation settings of the configuration and of the
+// registry's subjects. The registry may be nil.
+func EnvelopeOptions(cfg *config.Config, registry *Catalog) envelope.Options {
+	cloud := cfg.Envelope.CloudEvents
+	options := envelope.Options{
+		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, RegistryContext: cfg.Registry.Context, Version: cfg.Envelope.Version,
+		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules, EventTypes: cfg.EventTypes, MatchEventTypes: cfg.MatchEventTypes,
+		CloudEvents: envelope.CloudEvents{
+			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
+		},
+	}
+	options.Topics = map[string]envelope.TopicOptions{}
+	for name, topic := range cfg.Envelope.Topics {
+		options.Topics[name] = envelope.TopicOptions(topic)
+	}
+	if registry == nil {
+		return options
+	}
+	if len(registry.Upstream) > 0 { // a schema_ref may name the owner's registry
+		options.Registry, options.EventTypes, options.MatchEventTypes = "", registry.TypeSettings.Types, registry.TypeSettings.Match
+	}
+	for _, place := range slices.Sorted(maps.Keys(registry.owners)) {
+		for name, topic := range registry.owners[place].Topics {
+			if _, isSet := options.Topics[name]; !isSet && !topic.Unchecked { // an update must not switch validation off
+				options.Topics[name] = topic
+			}
+		}
+	}
+	options.Policies, options.Modes = map[string]evctl.Policy{}, map[string]evctl.Mode{}
+	for _, subject := range registry.Subjects() {
+		policy, mode := registry.Settings(subject).Policy, *cmp.Or(registry.Settings(subject).Mode, new(cfg.Mode(subject)))
+		hasMode := !mode.Backward || !mode.Forward
+		if owner, isUpstream := registry.owners[registry.Upstream[subject]]; isUpstream {
+			mode, hasMode = owner.Modes[subject]
+			if policy = owner.Policies[subject]; owner.Semantics.Policy != options.Semantics.Policy {
+				policy = cmp.Or(policy, owner.Semantics.Policy, evctl.Lenient)
+			}
+		}
+		if policy != "" {
+			options.Policies[subject] = policy
+		}
+		if hasMode {
+			options.Modes[subject] = mode
+		}
+	}
+	return options
 }

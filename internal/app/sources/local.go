@@ -57,7 +57,7 @@ func LacksGit(err error) bool {
 // OpenPublished opens the registry at HEAD, which is empty before the first commit.
 // With a base, it opens the registry at the merge-base instead.
 func OpenPublished(ctx context.Context, cfg *config.Config, base string) (*dir.Registry, func() error, error) {
-	repo, err := git.Open(ctx, cfg.Root)
+	repo, err := git.Open(ctx, cfg.Root, git.Mount(cfg.Upstream))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -106,7 +106,7 @@ func nothingToBundle(reasons []string) error {
 
 // producerOptions returns the settings that apply to a producer.
 func producerOptions(cfg *config.Config, local *sources.Catalog) envelope.Options {
-	options := envelopeOptions(cfg, local)
+	options := sources.EnvelopeOptions(cfg, local)
 	if cfg.Envelope.CloudEvents.Accept == nil { // a producer needs an explicit choice
 		options.CloudEvents.Accept = false
 	}

@@ -64,7 +64,7 @@ func (r *Request) runForks(ctx context.Context, cfg *config.Config) (out report.
 	comparison := failover.Comparison{
 		Old:      sides[0].Side,
 		New:      sides[1].Side,
-		Checker:  envelope.NewChecker(source, envelopeOptions(cfg, store.Local)),
+		Checker:  envelope.NewChecker(source, sources.EnvelopeOptions(cfg, store.Local)),
 		Progress: countRecords(r.Options.Progress),
 		Fork:     all.found.add,
 		Report:   func(findings ...evctl.Finding) { all.addUnder(cfg, findings...) },

@@ -22,7 +22,7 @@ type SampleResult struct {
 // the gate applies the configured ones to all families at once. None is omitted, since
 // only the gate knows which ones count.
 func Samples(ctx context.Context, cfg *config.Config, registry *sources.Catalog, fsys fs.FS, files []string) (SampleResult, error) {
-	options := envelopeOptions(cfg, registry)
+	options := sources.EnvelopeOptions(cfg, registry)
 	options.Rules = nil
 	var source evctl.Source
 	if registry != nil {

@@ -53,7 +53,7 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 	if err != nil {
 		return nil, err
 	}
-	schemas := &servedSchemas{options: envelopeOptions(cfg, store.Local), close: store.Close}
+	schemas := &servedSchemas{options: sources.EnvelopeOptions(cfg, store.Local), close: store.Close}
 	switch {
 	case remote != nil && (store.Local == nil || len(store.Local.Subjects()) == 0):
 		schemas.source = remote
@@ -91,7 +91,7 @@ func (s Service) schemasWithoutGit(ctx context.Context, cfg *config.Config) (*se
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl config verify")
 	}
-	schemas := &servedSchemas{options: envelopeOptions(cfg, files), close: func() error { return nil }}
+	schemas := &servedSchemas{options: sources.EnvelopeOptions(cfg, files), close: func() error { return nil }}
 	if cfg.Registry.Remote() {
 		schemas.source, err = sources.OpenRemote(cfg.Registry, files.Registry)
 		return schemas, err

@@ -9,7 +9,6 @@
 package validate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,7 +108,7 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if err := requireSchema(ctx, source, reader); err != nil {
 		return report.Report{}, err
 	}
-	options := envelopeOptions(cfg, store.Local)
+	options := sources.EnvelopeOptions(cfg, store.Local)
 	options.Rules = refuseLogicalValues(options.Rules)
 	options.Role, options.Origin = o.Role, o.Origin
 	options.Window = max(minWindow, envelope.DefaultWindow/streams)
@@ -225,44 +224,6 @@ func resolveRules(cfg *config.Config) error {
 		return usage.Wrap(err, "")
 	}
 	return nil
-}
-
-// envelopeOptions returns the validation settings of the configuration and of the
-// registry's subjects. The registry may be nil.
-func envelopeOptions(cfg *config.Config, registry *sources.Catalog) envelope.Options {
-	cloud := cfg.Envelope.CloudEvents
-	options := envelope.Options{
-		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, RegistryContext: cfg.Registry.Context, Version: cfg.Envelope.Version,
-		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules, EventTypes: cfg.EventTypes, MatchEventTypes: cfg.MatchEventTypes,
-		CloudEvents: envelope.CloudEvents{
-			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
-		},
-	}
-	options.Topics = map[string]envelope.TopicOptions{}
-	for name, topic := range cfg.Envelope.Topics {
-		options.Topics[name] = envelope.TopicOptions(topic)
-	}
-	if registry == nil {
-		return options
-	}
-	if len(registry.Upstream) > 0 { // a schema_ref may name the owner's registry
-		options.Registry, options.EventTypes, options.MatchEventTypes = "", registry.TypeSettings.Types, registry.TypeSettings.Match
-	}
-	for name, topic := range registry.Topics {
-		if _, isOwn := options.Topics[name]; !isOwn && !topic.Unchecked { // an update must not switch validation off
-			options.Topics[name] = topic
-		}
-	}
-	options.Policies, options.Modes = map[string]evctl.Policy{}, map[string]evctl.Mode{}
-	for _, subject := range registry.Subjects() {
-		if policy := registry.Settings(subject).Policy; policy != "" {
-			options.Policies[subject] = policy
-		}
-		if mode := *cmp.Or(registry.Settings(subject).Mode, new(cfg.Mode(subject))); !mode.Backward || !mode.Forward {
-			options.Modes[subject] = mode
-		}
-	}
-	return options
 }
 
 // subjectFormat returns the format of the schema that --subject names, or a usage error if there is none.
