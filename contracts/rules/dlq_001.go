@@ -13,6 +13,7 @@ var dlq001 = evctl.Rule{
 	Aliases:  []string{"DLQ-001"},
 	Doc: `A poison event stops a consumer's partition, is skipped, or is overtaken by later events of its aggregate.
 
+One event then delays all others, is lost, or is applied out of order.
 Store the event as a dead letter, park the later events of its aggregate, and go on with the others, as
 ` + "`pavedroad/inbox`" + ` does. The rule reads the same evidence as CON-011. Declaring ` + "`onPoison`" + ` as stop, block, retry,
 retry_forever or skip fails the clause without a test. Without Go code, an analyzer that declares DLQ-001 in its SARIF settles the clause.

@@ -11,6 +11,7 @@ var rec010 = evctl.Rule{
 	Aliases:  []string{"REC-010"},
 	Doc: `Two concurrent copies of a request both run, or the second is not told to wait.
 
+A client that retries a slow request can then cause its effect twice.
 Insert the key first, with a unique constraint and ` + "`ON CONFLICT DO NOTHING`" + `. If no row was inserted, answer 409 with
 ` + "`Retry-After`" + `, or wait briefly and replay the response. Findings of ` + "`lint/check-then-act`" + ` fail the clause, except
 those of low confidence. Only the tests P-05 and P-06 prove it.

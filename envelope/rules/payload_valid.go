@@ -8,7 +8,7 @@ var PayloadValid = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The payload is not valid against its registered schema.
 
-For a producer, the payload is validated against the schema that the event names, and an x-extensible-enum allows only
-its listed values. For a consumer under the lenient policy, fields that its schema does not declare are dropped before
-validation. Fix the producer or, if the schema is wrong, publish a new compatible version.`,
+Consumers may fail on such an event. For a producer, the payload is validated against the schema that the event names, and an
+x-extensible-enum allows only its listed values. For a consumer under the lenient policy, fields that its schema does not declare
+are dropped before validation. Fix the producer or, if the schema is wrong, publish a new compatible version.`,
 }

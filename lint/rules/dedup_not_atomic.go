@@ -25,6 +25,9 @@ Insert the message id into an inbox table in the transaction that does the work.
 duplicate.
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) does this.
 
+Lint needs the cache lookup, the work and the mark as separate calls in a function that fetches or acknowledges messages, or is passed
+to a consumer as its handler. Lint misses all three inside one helper, even one that the fetch loop calls directly. CON-002 can then pass.
+
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
 in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
 A write whose transaction cannot be followed is undecided. So are a write outside it on an error path, and a handler

@@ -12,7 +12,8 @@ The findings that it waived count again. The expired exception is itself an erro
 and under ` + "`evctl check --all`" + `. Otherwise it is a warning, so that unrelated changes can be merged.
 
 A schema break that is merged cannot be undone. Its exception fails only ` + "`--all`" + `, until you record the break with
-` + "`evctl accept --all --reason TEXT`" + `. Then close the exception with ` + "`evctl exceptions prune`" + `.
+` + "`evctl accept --all --reason TEXT`" + `. That command refuses a break that hits a declared consumer. So first move those consumers
+to the new version, and merge their contracts. Then accept the break on a new branch, and close the exception with ` + "`evctl exceptions prune`" + `.
 
 For other findings, fix the finding and delete the entry. If you need more time, file a renewal with its own id and reason:
 ` + "`evctl exceptions add --renews ID`" + `. Do not change the date of the old exception.

@@ -9,7 +9,7 @@ var ReadsUnknown = evctl.Rule{
 	Doc: `A contract lists a field under ` + "`reads`" + ` that is not in any version that it consumes.
 
 ` + "`reads`" + ` determines which breaking changes affect the consumer. If a field is misspelled, the real field can be removed
-and the consumer is not reported as affected.
+and the consumer is not reported as affected. Correct the field, or list a version that has the field.
 
 A field is a JSON pointer into the event's payload, where ` + "`*`" + ` matches every array item and map key: ` + "`/items/*/sku`" + `. A
 Protobuf field can be given by its name or its JSON name. If one entry of ` + "`consumes`" + ` lists several event types, its
