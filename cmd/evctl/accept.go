@@ -80,7 +80,7 @@ func (a *app) accept(ctx context.Context, o ci.Options, intent ci.Intent) (err e
 		escape.Linef(a.stderr, "%s: not accepted: %s; %s [%s]", f.Position, f.Message, f.Remedy, f.Rule)
 	}
 	if len(out.Refused) > 0 {
-		escape.Linef(a.stderr, "hint: publish a new event type and move the consumers to it, or request an exception with evctl exceptions add")
+		escape.Linef(a.stderr, "hint: publish a new event type and move the consumers to it, or request an exception with evctl exceptions add; if the break is merged, merge the consumers' move to the new version, and accept on a new branch")
 		return errFindings
 	}
 	return nil
