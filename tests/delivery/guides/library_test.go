@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"golang.org/x/tools/txtar"
 )
 
 // newModule makes the module of a service that requires this checkout, without network.
@@ -37,6 +39,10 @@ func TestGoFilesCompile(t *testing.T) {
 	}
 	if !slices.Contains(packages, "README.md") {
 		t.Error("the README has no Go file")
+	}
+	for _, frame := range txtar.Parse([]byte(read(t, "tests/delivery/guides/testdata/opening-fragments.txtar"))).Files {
+		fragment := parse(frame.Name, read(t, frame.Name)).blocks[0].text
+		write(t, filepath.Join(dir, frame.Name, "opening", "opening.go"), fmt.Sprintf(string(frame.Data), fragment))
 	}
 	output(t, dir, "go", "vet", "./...")
 }
