@@ -210,7 +210,7 @@ func (l *fileLineage) agreeingWith(lock []locked, own []git.Revision) ([]git.Rev
 			numbered[lock[0].Digest] = true
 			lock = lock[1:]
 		}
-		if slices.Contains(own, revision) {
+		if slices.Contains(own, revision) || len(lock) > 0 && lock[0].Path == revision.Path && lock[0].Blob == revision.Blob { // a tag may be on a later commit
 			kept = append(kept, revision)
 			continue
 		}
