@@ -25,8 +25,9 @@ Insert the message id into an inbox table in the transaction that does the work.
 duplicate.
 For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) does this.
 
-Lint needs the cache lookup, the work and the mark as separate calls in a function that fetches or acknowledges messages, or is passed
-to a consumer as its handler. Lint misses all three inside one helper, even one that the fetch loop calls directly. CON-002 can then pass.
+Lint needs the cache lookup, the work and the mark as separate calls in a function that fetches or acknowledges messages, is called
+with the fetched message, or is passed to a consumer as its handler. In any other helper, the same three calls may be an ordinary cache,
+so neither this rule nor CON-002 reports them.
 
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
 in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
@@ -49,8 +50,9 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 	}
 	// Any other consumer may deduplicate by hand, with a cache.
 	isLoopHandler := loopHandlers(p) // the functions that a consumer loop calls with each message
+	takesMessage := messageCallees(p)
 	for _, f := range p.Funcs {
-		if !consumes(f) && !isLoopHandler[f] {
+		if !consumes(f) && !isLoopHandler[f] && !takesMessage[f] {
 			continue
 		}
 		lookup, work, mark := lookupWorkMark(f)
@@ -63,6 +65,25 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 		finding.Path, finding.Remedy = mark.Sink, useInbox
 		report(finding, min(lookup.Confidence, work.Confidence, mark.Confidence))
 	}
+}
+
+// messageCallees returns the functions that are called with a whole fetched message.
+func messageCallees(p *link.Program) map[*link.Func]bool {
+	callees := map[*link.Func]bool{}
+	for _, f := range p.Funcs {
+		isMessage := func(v effects.Value) bool {
+			fetch := producerOf(f, v)
+			return fetch != nil && receives(fetch)
+		}
+		for _, s := range f.Sites {
+			if slices.ContainsFunc(s.Args, isMessage) && !onErrorPath(s) {
+				for _, target := range s.Targets {
+					callees[target.Func] = true
+				}
+			}
+		}
+	}
+	return callees
 }
 
 // checkPavedHandler reports a handler that runs under pavedroad (evctl's inbox and idempotency library),

@@ -18,7 +18,7 @@ schema blocks consumers.
 Call ` + "`Marshal`" + ` or ` + "`Validate`" + ` of an ` + "`envelope.Validator`" + `, which checks both schema and size, and roll back on an error. Any other
 function or type with "validate" or "validator" in its name also counts if it receives the event: before the insert, in
 a helper, or in every caller. Validating the request that the event is built from does not count. Insert of
-pavedroad/outbox validates by itself. Lint does not check that the code uses the validator's error, and neither does REG-003.
+pavedroad/outbox validates by itself. A call whose error is discarded does not count, but one whose error is only logged does.
 
 Validating a plain string or number does not count either: pass the struct or its encoded bytes.
 In a repository without schemas the finding is a note, which ` + "`-v`" + ` lists.

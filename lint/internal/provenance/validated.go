@@ -53,7 +53,7 @@ const maxHelpers = 2
 func (x *Index) validates(call trace.Ref, depth int) (subjects []int) {
 	n := call.Def()
 	g := call.Frame.Graph
-	if n.Op != lineage.Call {
+	if site := call.Site(); n.Op != lineage.Call || site != nil && site.Dropped { // a discarded error refuses no event
 		return nil
 	}
 	direct := isValidator(n)
